@@ -63,5 +63,19 @@
   vars: *site
   when: *builds
 
+- name: Name the guests that stay down
+  hosts: "{{ pve_hosts | default('pve') }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [always, recover]
+  tasks:
+    - name: Run the check
+      ansible.builtin.import_role:
+        name: baremetal.proxmox.pve_recover
+        tasks_from: verdict
+        rolespec_validate: false
+
 - name: Record the run
   ansible.builtin.import_playbook: record.yml

@@ -24,9 +24,10 @@ options:
       - V(packages) requires O(packages), V(guest_keys) requires O(guests).
       - V(health), added in 0.6.0, looks at the node's guests and lists their storages, which may wake sleeping disks.
         It also finds out why a storage is inactive.
+      - V(strays), added in 0.7.0, looks for guests that run on the node without their configuration.
     type: list
     elements: str
-    choices: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api, health]
+    choices: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api, health, strays]
     default: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api]
   packages:
     description: Debian packages whose versions to return.
@@ -450,6 +451,13 @@ node:
       type: list
       elements: dict
       version_added: 0.6.0
+    strays:
+      description:
+        - The guests that run here without their configuration, each with C(kind), C(vmid), C(pid), and the C(node) that has the
+          configuration. With V(strays).
+      type: list
+      elements: dict
+      version_added: 0.7.0
 """
 
 import functools
@@ -558,6 +566,8 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
         node |= _api(module, machine, asked & CALLS)
     if "health" in asked:
         node |= _health(machine, node)
+    if "strays" in asked and machine.has_proxmox:
+        node["strays"] = _list_strays(machine)
     return {"changed": False, "node": node}
 
 
@@ -565,6 +575,12 @@ def _health(machine: Machine, node: Any) -> Any:
     from ..module_utils.health.sources import declared
 
     return declared.of_node(machine, node)
+
+
+def _list_strays(machine: Machine) -> list[dict[str, Any]]:
+    from ..module_utils.node.running_guests import list_stray_guests
+
+    return [vars(guest) for guest in list_stray_guests(machine)]
 
 
 def _ceph(module: AnsibleModule, machine: Machine) -> dict[str, Any]:
@@ -589,7 +605,7 @@ def main() -> None:
             "gather": {
                 "type": "list",
                 "elements": "str",
-                "choices": [*PARTS, "health"],
+                "choices": [*PARTS, "health", "strays"],
                 "default": PARTS,
             },
             "packages": {"type": "list", "elements": "str", "default": []},

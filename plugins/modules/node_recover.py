@@ -21,8 +21,13 @@ description:
   - If the module was interrupted, it continues. C(playbooks/recover.yml) calls it.
 notes:
   - The module refuses while an address of the node or of its guests answers, while Ceph reports one of
-    its daemons as up, and while a client has one of its RBD images open. It does not use a BMC.
-  - It deletes no volume, except for the cloud-init drive of a VM that it restores.
+    its daemons as up, and while a client has one of its RBD images open. It waits a minute for such a client
+    to time out. A client on another node only holds back its guest.
+  - Unlike C(playbooks/recover.yml), it does not use a BMC, and does not look for guests that still run
+    on a node that is back.
+  - It fails at its end if a guest stays down for a reason that may pass, or if old volumes cannot be set
+    aside.
+  - It deletes no volume that existed before, except for cloud-init drives.
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node
@@ -42,8 +47,8 @@ options:
   guests:
     description:
       - VMIDs or names of the only guests to bring back. By default, all.
-      - A listed guest also goes on if it loses a volume, if a newer copy is out of reach, or if its node
-        is short of free memory.
+      - A listed guest also goes on if it loses a volume, if a newer copy is out of reach, if its disks
+        may have changed places since the backup, or if its node is short of free memory.
     type: list
     elements: str
     default: []
@@ -113,8 +118,8 @@ guests:
     - What becomes of each guest. C(action) is V(move), V(restore), V(keep) on a node that is back, V(ha) or V(stay).
     - C(source) is V(disk), V(replica) or V(backup), and C(time) is when that data was current. Both are those of its
       oldest volume.
-    - C(lost) lists the slots that have no copy.
-  returned: success
+    - C(lost) lists the slots that have no copy. C(down) is true if the guest is not back.
+  returned: success, and after a failure once the guests have been dealt with
   type: list
   elements: dict
   sample:
@@ -126,6 +131,7 @@ guests:
       time: 1795294804
       lost: []
       start: true
+      down: false
       text: container 106 files runs on pve2, from the replica of 2026-11-21 21:00 UTC, 9 minutes old
 kept:
   description: By node, the volumes that guests have left behind. They may be newer than what runs now.
@@ -137,6 +143,18 @@ locations:
   returned: with O(remove)
   type: list
   elements: dict
+unfinished:
+  description: What a later run may still achieve.
+  returned: if the module fails for that reason
+  type: list
+  elements: str
+  version_added: 0.7.0
+unnamed:
+  description: The nodes that are offline, and that neither this recovery nor an earlier one has named.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.7.0
 other_changes:
   description: In words, the changes that RV(guests) does not describe.
   returned: success

@@ -18,6 +18,7 @@ from .guest import GuestKind
 from .values import get_number, get_switch, get_text
 
 INACTIVE_HINT = "Repair it, or limit it to the nodes that have it with its option nodes"
+_PLACE = ("type", "path", "pool", "namespace", "monhost", "vgname", "thinpool")
 
 
 @dataclass(frozen=True)
@@ -46,6 +47,11 @@ class Storage:
     @property
     def is_disabled(self) -> bool:
         return bool(get_switch(self.settings, "disable"))
+
+    @property
+    def place(self) -> tuple[object, ...]:
+        """Two storages with the same place show the same volumes."""
+        return tuple(self.settings.get(key) for key in _PLACE)
 
     @property
     def has_block_devices(self) -> bool:

@@ -50,13 +50,18 @@ class Recovery:
     def list_signs_of_life(self, guests: Iterable[Guest]) -> list[str]:
         """Raises ProxmoxError if Ceph does not tell."""
         owners: dict[str, str] = {}
-        signs: list[str] = []
-        for guest in guests:
-            title, config = located.title(guest), self._read(guest)
+        configs = {located.title(guest): self._read(guest) for guest in guests}
+        for title, config in configs.items():
             owners |= dict.fromkeys(signs_of_life.list_guest_addresses(config), title)
-            if not config.is_template:
-                signs += signs_of_life.of_images(self.machine, title, config, self._storages)
-        return signs + signs_of_life.of_addresses(self.machine, owners)
+
+        def list_watchers() -> list[signs_of_life.Watcher]:
+            watchers: list[signs_of_life.Watcher] = []
+            for title, config in configs.items():
+                if not config.is_template:
+                    watchers += signs_of_life.of_images(self.machine, title, config, self._storages)
+            return watchers
+
+        return signs_of_life.of_addresses(self.machine, owners) or signs_of_life.list_lasting(list_watchers, None)
 
     def _list_missing_storages(self, node: str, config: Section) -> list[str]:
         used = (self._storages.get(disk.storage) for disk in config.disks_with_memory_state.values())

@@ -6,14 +6,17 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 
 from ..ceph.connection import Ceph
 from ..ceph.sparing import Daemons
 from ..cluster.membership import Membership
-from ..core.errors import CliError, NotInstalled, ProxmoxError
+from ..core.errors import CliError, NotInstalled, ProxmoxError, Timeout
 from ..core.findings import listed
+from ..core.wait import Deadline
 from ..guests.config import Section
 from ..guests.storages import Storage
 from ..node.certificates import presented_fingerprint
@@ -25,6 +28,20 @@ TURN_IT_OFF = "Its guests may still run, and would get a second writer on their 
 _RBD_STATUS = Command(("rbd", "status", "--format", "json"), rest="arguments")
 _RBD_SECONDS = 20
 _KEYSCAN = Command(("ssh-keyscan", "-T", "3", "-t", "rsa", "--"), ("address",), ok=(0, 1))
+# The default of osd_client_watch_timeout
+_WATCH_SECONDS = 30
+
+
+@dataclass(frozen=True)
+class Watcher:
+    """A client that has an RBD image of the guest C(title) open."""
+
+    address: str
+    volume: str
+    title: str
+
+    def __str__(self) -> str:
+        return f"{self.address} has {self.volume} of {self.title} open"
 
 
 def list_addresses(local: Membership, node: str) -> set[str]:
@@ -66,13 +83,39 @@ def of_ceph(ceph: Ceph, node: str) -> Iterator[str]:
         yield f"the monitor of {node} is in Ceph's quorum"
 
 
-def of_images(machine: Machine, title: str, config: Section, storages: Mapping[str, Storage]) -> Iterator[str]:
-    """Yield the RBD images of a guest that a client has open. Raises ProxmoxError if Ceph does not tell."""
+def of_images(machine: Machine, title: str, config: Section, storages: Mapping[str, Storage]) -> Iterator[Watcher]:
+    """Yield the clients that have an RBD image of a guest open. Raises ProxmoxError if Ceph does not tell."""
     for disk in config.disks.values():
         storage = storages.get(disk.storage)
-        is_image = storage and storage.settings.get("type") == "rbd"
-        if storage and is_image and (watchers := _list_watchers(machine, storage, disk.volume)):
-            yield f"{listed(watchers)} has {disk.volume} of {title} open"
+        if storage and storage.settings.get("type") == "rbd":
+            for address in _list_watchers(machine, storage, disk.volume):
+                yield Watcher(address, disk.volume, title)
+
+
+def list_lasting(list_watchers: Callable[[], Sequence[Watcher]], ceph: Ceph | None) -> list[str]:
+    """Return the watchers that do not time out.
+
+    If the primary OSD of an image has died with its client, the new one only starts that timeout at the first request.
+    """
+    watchers = list_watchers()
+
+    def have_expired() -> tuple[bool, None]:
+        nonlocal watchers
+        watchers = list_watchers()
+        return not watchers, None
+
+    if watchers:
+        with contextlib.suppress(Timeout):
+            Deadline(2 * _read_watch_timeout(ceph)).until("the watchers to expire", have_expired, interval=5)
+    return list(map(str, watchers))
+
+
+def _read_watch_timeout(ceph: Ceph | None) -> int:
+    with contextlib.suppress(ProxmoxError):
+        for row in ceph.command("config dump") if ceph else ():
+            if row["name"] == "osd_client_watch_timeout":
+                return max(int(row["value"]), _WATCH_SECONDS)
+    return _WATCH_SECONDS
 
 
 def _list_watchers(machine: Machine, storage: Storage, volume: str) -> Collection[str]:
@@ -98,4 +141,6 @@ def _list_watchers(machine: Machine, storage: Storage, volume: str) -> Collectio
         raise ProxmoxError(f"rbd cannot tell whether {volume} is in use: {error.stderr.strip()}") from error
     except NotInstalled as error:
         raise ProxmoxError(f"rbd is not installed, so nothing tells whether {volume} is in use") from error
-    return sorted(str(one["address"]).rpartition(":")[0] for one in json.loads(answer).get("watchers", ()))
+    return sorted(
+        {str(one["address"]).rpartition(":")[0].strip("[]") for one in json.loads(answer).get("watchers", ())}
+    )

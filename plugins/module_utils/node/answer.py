@@ -307,6 +307,13 @@ class ApiInfo(TypedDict):
     certificates: dict[str, int]
 
 
+class Stray(TypedDict):
+    kind: str
+    vmid: str
+    pid: int | None
+    node: str | None
+
+
 class NodeInfo(TypedDict, total=False):
     """Has the keys of the groups that were gathered. Empty for a host that did not answer."""
 
@@ -359,3 +366,4 @@ class NodeInfo(TypedDict, total=False):
     guest_keys: list[GuestKeyInfo]
     api: ApiInfo
     readings: list[ReadingInfo]
+    strays: list[Stray]

@@ -35,6 +35,11 @@ class RunningGuest:
     pid: int | None
     node: str | None = None
 
+    @property
+    def stop_command(self) -> str:
+        """C(pct stop) and C(qm stop) need the configuration."""
+        return f"lxc-stop --kill -n {self.vmid}" if self.kind == "lxc" else f"kill {self.pid}"
+
 
 def list_running_guests(machine: Machine) -> list[RunningGuest]:
     """Return the VMs and containers that have processes here, with or without a configuration."""

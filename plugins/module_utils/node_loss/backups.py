@@ -7,25 +7,24 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 
 from ..core import units
 from ..core.findings import Invalid
+from ..core.parsers import read_list
+from ..guests.storages import Storage
 from ..resources.backups.catalog import Backup, Catalog
 from ..resources.backups.saved import Saved
-from .copies import list_data_disks
+from . import slots
 
 
 @dataclass
 class Choice:
-    """C(slots): for each slot of the guest, that of its data in the backup.
-
-    C(doubts): signs of a later backup, each with the time from which another copy makes it irrelevant.
-    """
+    """C(doubts): signs of a later backup, each with the time from which another copy makes it irrelevant."""
 
     backup: Backup | None = None
-    slots: dict[str, str] = field(default_factory=dict)
+    match: slots.Match = field(default_factory=slots.Match)
     doubts: list[tuple[float, str]] = field(default_factory=list)
 
     def list_doubts(self, oldest: float) -> list[str]:
@@ -35,13 +34,30 @@ class Choice:
 
 def choose(catalog: Catalog, vmid: int, own: Saved, lost: Collection[str]) -> Choice:
     backup = catalog.recent(vmid, own, 0) or _find_renamed(catalog, vmid, own)
-    choice = Choice(backup, _match_slots(own, catalog.saved(backup)) if backup else {})
+    choice = Choice(backup, slots.match(own, catalog.saved(backup)) if backup else slots.Match())
     for later in [one for one in catalog.of(vmid) if not backup or one.time > backup.time][:1]:
         choice.doubts.append((later.time, f"The {later} is damaged, unreadable or of another guest"))
     unlisted = [problem[0].upper() + problem[1:] for problem in catalog.problems]
     unlisted += [f"{node} is offline with the backups on {name}" for node, name in catalog.offline if node not in lost]
     choice.doubts += [(time.time() - units.DAY, text) for text in unlisted]
+    choice.doubts += _list_closed_storages(catalog, lost)
     return choice
+
+
+def _list_closed_storages(catalog: Catalog, lost: Collection[str]) -> Iterator[tuple[float, str]]:
+    """Yield the doubts about storages whose backups have survived, but that no node may list."""
+    yesterday = time.time() - units.DAY
+    for name, settings in sorted(catalog.definitions.items()):
+        if "backup" not in read_list(settings.get("content", "")):
+            continue
+        storage, nodes = Storage(name, settings), read_list(settings.get("nodes") or [])
+        is_stranded = bool(nodes) and not catalog.nodes(name) and set(nodes) <= set(lost)
+        if storage.is_shared and is_stranded:
+            yield yesterday, f"The storage {name} may have a backup, but none of its nodes is online. Add another one"
+        elif storage.is_disabled and not is_stranded:
+            # many clusters disable the storage local, so it only counts against having no copy at all
+            moment = yesterday if storage.is_shared else 1
+            yield moment, f"The storage {name} may have a backup, but is disabled. Enable it"
 
 
 def _find_renamed(catalog: Catalog, vmid: int, own: Saved) -> Backup | None:
@@ -53,12 +69,3 @@ def _find_renamed(catalog: Catalog, vmid: int, own: Saved) -> Backup | None:
         except Invalid:
             break
     return None
-
-
-def _match_slots(own: Saved, saved: Saved) -> dict[str, str]:
-    """A disk may have changed its slot since the backup, or its storage and with it its name."""
-    held = {volume.source: volume.slot for volume in saved.volumes if volume.held}
-    disks = list_data_disks(own.config)
-    slots = {slot: held[disk.volume] for slot, disk in disks.items() if disk.volume in held}
-    unclaimed = set(held.values()) - set(slots.values())
-    return {slot: slot for slot in disks if slot in unclaimed} | slots

@@ -95,20 +95,31 @@ def converge(module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | Non
         recovery = Recovery(api, machine, request, ledger, session)
         try:
             recovery.run(scene, silence.unproven, None if silence.is_ceph_silent and module.check_mode else ceph)
+        except ProxmoxError as error:
+            error.fields["guests"] = [rescue.as_dict() for rescue in recovery.list_rescues()]
+            raise
         finally:
             judge(module, ledger.findings)
-        rescues = [recovery.rescues[vmid] for vmid in sorted(recovery.rescues, key=int)]
-        result: dict[str, Any] = {"guests": [rescue.as_dict() for rescue in rescues], "kept": ledger.kept}
-        if recovery.failures:
-            hint = "Correct that and run again, or leave the guest out with the option exclude."
-            raise ProxmoxError("; ".join(recovery.failures.values()) + ".", hint=hint, **result)
-    moved = [rescue for rescue in rescues if rescue.node != rescue.guest.node]
-    diff = {
+        result = _describe(recovery, ledger)
+        result["unnamed"] = [node for node in scene.list_absent_nodes() if node not in ledger.state.rejoining]
+        unfinished = recovery.list_unfinished()
+        if unfinished and not (module.check_mode or request.is_rejoining):
+            hint = "Correct that and run again. To leave a guest down, name it with the option exclude."
+            raise ProxmoxError("; ".join(unfinished) + ".", hint=hint, unfinished=unfinished, **result)
+    return result
+
+
+def _describe(recovery: Recovery, ledger: Ledger) -> dict[str, Any]:
+    rescues = recovery.list_rescues()
+    result: dict[str, Any] = {"changed": bool(ledger.changes), "changes": ledger.changes, "kept": ledger.kept}
+    result["guests"] = [rescue.as_dict() for rescue in rescues]
+    moved = [rescue for rescue in rescues if rescue.node != rescue.guest.node and not rescue.failure]
+    result["diff"] = {
         "before": {rescue.guest.title: rescue.guest.node for rescue in moved},
         "after": {rescue.guest.title: rescue.node for rescue in moved},
     }
     entries = (entry for entry in ledger.changes if entry["action"] not in (MOVE, RESTORE, "start"))
-    result |= {"other_changes": [str(change) for entry in entries for change in wording.changes_in(entry)]}
-    if request.remove:
+    result["other_changes"] = [str(change) for entry in entries for change in wording.changes_in(entry)]
+    if recovery.locations is not None:
         result["locations"] = recovery.locations
-    return {"changed": bool(ledger.changes), "changes": ledger.changes, "diff": diff, **result}
+    return result

@@ -7,23 +7,24 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Collection
+from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from math import inf
 
-from ..api.connection import Api
 from ..core import units
 from ..core.errors import ProxmoxError
-from ..guests.cluster_view import ClusterView, Listing
+from ..guests.cluster_view import Listing, read_listing
 from ..guests.config import Section
 from ..guests.devices import Disk
 from ..guests.guest import Guest
+from ..guests.volume_id import VolumeId
 from ..maintenance import homes
 from ..resources.backups.catalog import reason
 from ..resources.replication import runs
 from ..resources.replication.job_state import Job
-from .datasets import Datasets
+from .datasets import Datasets, name_of
+from .scene import Scene
 
 DISK, REPLICA, BACKUP = "disk", "replica", "backup"
 # For a replica of unknown age. One whose job is enabled is newer than a nightly backup, and any other may be months old.
@@ -32,10 +33,11 @@ _RECENT, _ANCIENT = 1e18, 0.0
 
 @dataclass(frozen=True)
 class Copy:
-    """C(time): when its data was current."""
+    """C(time): when its data was current. C(is_original): the guest has written to it, maybe after that time."""
 
     kind: str
     time: float = inf
+    is_original: bool = False
 
     @property
     def known_time(self) -> int | None:
@@ -46,15 +48,15 @@ class Copy:
             return "its own disks"
         if self.known_time is None:
             return f"a {self.kind} of unknown age"
-        return f"the {self.kind} of {units.moment(self.time)}, {units.age(time.time() - self.time)} old"
+        name = "its old volume, last replicated at" if self.is_original else f"the {self.kind} of"
+        return f"{name} {units.moment(self.time)}, {units.age(time.time() - self.time)} old"
 
 
 class Copies:
-    """C(lost): the nodes that are recovered from. C(assumed): storages that such a node is expected to get back."""
-
-    def __init__(self, api: Api, view: ClusterView, lost: Collection[str], assumed: Collection[str] = ()) -> None:
-        self._api, self._view, self._lost, self._assumed = api, view, lost, assumed
-        self._datasets = Datasets(api)
+    def __init__(self, scene: Scene) -> None:
+        self._scene, self._api, self._view = scene, scene.api, scene.view
+        self._lost, self._assumed = scene.request.nodes, scene.request.surviving_storages
+        self._datasets = Datasets(scene.api)
 
     @cached_property
     def jobs(self) -> list[Job]:
@@ -65,11 +67,14 @@ class Copies:
         storage = self._view.get_storage(disk.storage)
         if storage.is_shared:
             return Copy(DISK)
-        if not (storage.is_known and storage.is_enabled_on(node)):
-            return None
         jobs = [job for job in self.jobs if str(job.vmid) == guest.vmid and job.target == node]
-        is_home = node == guest.node or (node in self._lost and not jobs and self._is_stranded(guest, disk))
-        if node in self._lost and not self._view.is_online(node):
+        is_away = node in self._lost and not self._view.is_online(node)
+        if not (storage.is_known and storage.is_enabled_on(node)):
+            if storage.is_known and not is_away and (jobs or node == guest.node):
+                doubts.append(f"{node} may have {disk.volume}, but that storage is not enabled there")
+            return None
+        is_home = node == guest.node or (node in self._lost and self._is_stranded(guest, disk, node))
+        if is_away:
             return Copy(DISK) if is_home and disk.storage in self._assumed else None
         if not is_home and storage.settings.get("type") != "zfspool":
             return None
@@ -82,13 +87,36 @@ class Copies:
             return None
         return Copy(DISK) if is_home else self._date(node, disk, jobs)
 
-    def is_intact(self, guest: Guest, config: Section) -> bool:
+    def is_intact(self, guest: Guest, doubts: list[str]) -> bool:
         """Return whether the guest's node is known to have all of its data."""
-        return all(self.find(guest, disk, guest.node, []) for disk in list_data_disks(config).values())
+        disks = list_data_disks(self._scene.settings(guest)).values()
+        return all(self.find(guest, disk, guest.node, doubts) for disk in disks)
 
-    def _is_stranded(self, guest: Guest, disk: Disk) -> bool:
-        """Return whether HA has moved the guest away from this volume. The original is then on the lost node."""
-        return guest.node not in self._lost and self.find(guest, disk, guest.node, []) is None
+    def list_missing(self, guest: Guest, node: str, disks: Mapping[str, Disk]) -> list[str]:
+        """Return the slots whose volumes a node does not list now, so that a restore could take their names.
+
+        Raises ProxmoxError if a storage does not tell.
+        """
+        missing = []
+        for slot, disk in disks.items():
+            volume = VolumeId.parse(disk.volume)
+            if volume and volume.owner == guest.vmid:
+                listed = read_listing(self._api, Listing(node, disk.storage, vmid=guest.vmid))
+                if name_of(disk.volume) not in {name_of(found.id) for found in listed}:
+                    missing.append(slot)
+        return missing
+
+    def _is_stranded(self, guest: Guest, disk: Disk, lost: str) -> bool:
+        """Return whether HA has moved the guest away from this volume. The original is then on the lost node.
+
+        Proxmox has turned the job of such a guest around, but it has never run from there.
+        """
+        if guest.node in self._lost or self.find(guest, disk, guest.node, []):
+            return False
+        if not any(str(job.vmid) == guest.vmid and job.target == lost for job in self.jobs):
+            return True
+        states = self._scene.list_jobs_on(guest.node) if self._view.is_online(guest.node) else []
+        return any(str(job.vmid) == guest.vmid and job.target == lost and not job.synced for job in states)
 
     def _has(self, node: str, disk: Disk) -> bool:
         if not self._view.is_online(node):
@@ -96,9 +124,9 @@ class Copies:
         if not homes.has_storage(self._view, node, disk.storage):
             raise ProxmoxError("that storage is inactive")
         listed = self._view.listings.get(Listing(node, disk.storage)) or ()
-        return any(disk.volume.rpartition("/")[2] == volume.id.rpartition("/")[2] for volume in listed)
+        return any(name_of(disk.volume) == name_of(volume.id) for volume in listed)
 
-    def _date(self, node: str, disk: Disk, jobs: Collection[Job]) -> Copy | None:
+    def _date(self, node: str, disk: Disk, jobs: list[Job]) -> Copy | None:
         """A volume that no replication has written only shares its name with the guest's."""
         try:
             moment = self._datasets.find_replication_time(node, self._view.get_storage(disk.storage), disk.volume)

@@ -13,6 +13,7 @@ from __future__ import annotations
 import re
 import time
 from collections import defaultdict
+from collections.abc import Iterable
 
 from ..api.connection import Api
 from ..guests.storages import Storage
@@ -39,27 +40,29 @@ class Datasets:
                 if _REPLICATED.fullmatch(name):
                     found[dataset].append(name)
             self._snapshots[node, pool] = found
-        return self._snapshots[node, pool].get(f"{pool}/{_name_of(volume)}", [])
+        return self._snapshots[node, pool].get(f"{pool}/{name_of(volume)}", [])
 
     def find_replication_time(self, node: str, storage: Storage, volume: str) -> int | None:
         snapshots = self.list_replication_snapshots(node, storage, volume)
         return max((int(name.strip("_").rpartition("_")[2]) for name in snapshots), default=None)
 
-    def set_aside(self, node: str, storage: Storage, volume: str, kept: str) -> None:
-        """Without its replication snapshots, no job can touch the volume. So they go first."""
+    def rename(self, node: str, storage: Storage, volume: str, kept: str) -> None:
         pool = storage.settings["pool"]
-        for snapshot in self.list_replication_snapshots(node, storage, volume):
-            self._nodes.command(node, "zfs", "destroy", f"{pool}/{_name_of(volume)}@{snapshot}")
-        self._nodes.command(node, "zfs", "rename", f"{pool}/{_name_of(volume)}", f"{pool}/{_name_of(kept)}")
+        self._nodes.command(node, "zfs", "rename", f"{pool}/{name_of(volume)}", f"{pool}/{name_of(kept)}")
+
+    def remove_snapshots(self, node: str, storage: Storage, volume: str, snapshots: Iterable[str]) -> None:
+        for snapshot in snapshots:
+            self._nodes.command(node, "zfs", "destroy", f"{storage.settings['pool']}/{name_of(volume)}@{snapshot}")
 
 
 def choose_kept_name(volume: str) -> str | None:
     """Return the ID under which a volume still belongs to its VMID, or None for a base volume or one that is set aside."""
-    if found := _NAME.fullmatch(_name_of(volume)):
+    if found := _NAME.fullmatch(name_of(volume)):
         moment = time.strftime("%Y%m%d-%H%M", time.gmtime())
         return f"{volume.removesuffix(found[0])}{found[1]}-kept-{moment}-{found[2]}"
     return None
 
 
-def _name_of(volume: str) -> str:
+def name_of(volume: str) -> str:
+    """Return a volume ID without its storage, directory and base."""
     return volume.partition(":")[2].rpartition("/")[2]

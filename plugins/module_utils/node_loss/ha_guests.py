@@ -63,3 +63,13 @@ def await_failover(ha: Ha, nodes: Collection[str], sids: Collection[str], second
 
     with contextlib.suppress(Timeout):
         Deadline(seconds).until("the HA manager", have_left, interval=2)
+
+
+def await_starts(ha: Ha, sids: Collection[str], seconds: float) -> list[str]:
+    """Wait until the manager is done with these guests. Return those that it has failed to start, or not started in time."""
+    if not sids:
+        return []
+    with contextlib.suppress(Timeout):
+        ha.until_settled(Deadline(seconds), lambda sid, _service: sid in sids)
+    services = {sid: service for sid, service in _read_services(ha).items() if sid in sids}
+    return [sid for sid, service in services.items() if service["state"] != "stopped" and not service.get("running")]

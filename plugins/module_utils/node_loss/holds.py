@@ -74,7 +74,7 @@ def hold(scene: Scene, ledger: Ledger, guest: Guest, origin: str, only: str = ""
 
 def pin(scene: Scene, ledger: Ledger, guest: Guest, node: str) -> None:
     """Keep HA from moving a guest by itself, until the lost node can take it."""
-    for path, setting, present, value in _list_pins(scene, guest):
+    for path, setting, present, value in _list_pins(scene, ledger, guest, node):
         earlier = [one for one in ledger.state.pins if (one.path, one.setting) == (path, setting)]
         is_set = present is not None and read_bool(present) == bool(value)
         if is_set and not earlier:
@@ -88,15 +88,19 @@ def pin(scene: Scene, ledger: Ledger, guest: Guest, node: str) -> None:
             ledger.make(change, partial(ha_guests.change, scene.api, path, {setting: value}))
 
 
-def _list_pins(scene: Scene, guest: Guest) -> Iterator[tuple[str, str, int | None, int]]:
+def _list_pins(scene: Scene, ledger: Ledger, guest: Guest, node: str) -> Iterator[tuple[str, str, int | None, int]]:
     """Yield the path, the setting, its present value, and the value that keeps the guest in its place."""
     resource, sid = scene.ha_resource(guest), sid_of(guest)
     if not resource:
         return
     path, has_rule = f"{RESOURCES}/{sid}", any(sid in rule.guests for rule in scene.ha.node_rules)
+    # without any rule, the manager still returns a guest to the node that it has left for a maintenance or a shutdown
+    returns = scene.ha_service(guest).get("maintenance_node") == node
     if group := scene.ha.groups.get(str(resource.get("group"))):
         yield f"/cluster/ha/groups/{group['group']}", "nofailback", _read(group, "nofailback"), 1
-    elif has_rule:
+    elif returns and scene.api.client.version[0] < 9:
+        ledger.warn(f"HA will return {guest.title} to {node} at once", "To prevent that, put it into an HA group")
+    elif has_rule or returns:
         yield path, "failback", _read(resource, "failback"), 0
     scheduler = scene.options.get("crs") or {}
     scheduler = parse_property_string(scheduler) if isinstance(scheduler, str) else scheduler

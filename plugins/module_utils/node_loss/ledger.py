@@ -33,7 +33,10 @@ def despite_lost_answers(work: Callable[[], _Result]) -> _Result:
 
 
 class Ledger:
-    """In a preview, the record only changes in memory. C(kept): by node, the volumes that guests have left behind."""
+    """In a preview, the record only changes in memory. C(kept): by node, the volumes that guests have left behind.
+
+    C(unfinished): what a later run may still achieve. This run then fails at its end.
+    """
 
     def __init__(self, machine: Machine, *, is_preview: bool) -> None:
         self.machine, self.is_preview = machine, is_preview
@@ -41,6 +44,7 @@ class Ledger:
         self.changes: list[dict[str, Any]] = []
         self.findings: list[Finding] = []
         self.kept: dict[str, list[str]] = {}
+        self.unfinished: list[str] = []
 
     def editing(self) -> AbstractContextManager[losses.State]:
         if self.is_preview:
@@ -66,3 +70,7 @@ class Ledger:
 
     def warn(self, problem: str, hint: str = "") -> None:
         self.findings.append(Finding("", problem, hint, warning=True))
+
+    def leave_unfinished(self, problem: str, hint: str) -> None:
+        self.warn(problem, hint)
+        self.unfinished.append(problem)

@@ -14,6 +14,7 @@ from functools import partial
 
 from ..core import wait, workers
 from ..core.errors import ApiError, ProxmoxError, TaskError, writing
+from ..core.findings import listed
 from ..core.wait import Deadline
 from ..guests.devices import CLOUD_INIT_VOLUME
 from ..guests.guest import Guest
@@ -28,7 +29,7 @@ from ..restores.planning import Job
 from ..restores.restorer import UNFINISHED
 from ..restores.session import SPARE_VMID, Session
 from . import ha_guests, holds
-from .copies import DISK
+from .copies import DISK, Copies
 from .ledger import Ledger, despite_lost_answers
 from .parking import Parking
 from .rescue import KEEP, MOVE, RESTORE, STAY, Rescue
@@ -38,13 +39,12 @@ _ARRIVAL_SECONDS = 60
 
 
 class Mover:
-    """C(failures): by VMID, why a guest is not back. One that fails does not hold up the others."""
+    """A rescue that fails gets its C(failure), and does not hold up the others."""
 
     def __init__(self, scene: Scene, ledger: Ledger, session: Session) -> None:
         self._scene, self._ledger, self._session = scene, ledger, session
         self._api, self._machine = scene.api, scene.machine
         self._parking = Parking(ledger, session)
-        self.failures: dict[str, str] = {}
 
     def run(self, rescues: Sequence[Rescue]) -> None:
         due = [rescue for rescue in rescues if rescue.action in (KEEP, MOVE, RESTORE)]
@@ -80,13 +80,12 @@ class Mover:
             earlier += [f"start {rescue.guest.vmid}" for rescue in group if rescue.start]
 
     def _attempt(self, work: Callable[[Rescue], None], rescue: Rescue) -> None:
-        if rescue.guest.vmid in self.failures:
+        if rescue.failure:
             return
         try:
             work(rescue)
         except ProxmoxError as error:
-            title, why = rescue.guest.title, error.message.rstrip(".")
-            self.failures[rescue.guest.vmid] = f"{title} is not back: {why.removeprefix(f'{title} ')}"
+            rescue.failure = error.message.rstrip(".").removeprefix(f"{rescue.guest.title} ")
 
     def _prepare(self, rescue: Rescue) -> None:
         """Note what will be outdated, and stop what could overwrite it."""
@@ -160,6 +159,7 @@ class Mover:
 
     def _restore(self, rescue: Rescue, job: Job) -> None:
         vmid, restorer = rescue.guest.vmid, self._session.restorer
+        job = replace(job, spared=self._check_surviving_volumes(rescue))
         self._parking.park(rescue)
 
         def restore() -> Entry:
@@ -177,6 +177,14 @@ class Mover:
                 self._parking.put_back(vmid)
             raise
         self._parking.complete(vmid, entry)
+
+    def _check_surviving_volumes(self, rescue: Rescue) -> list[str]:
+        """Return the volumes that the guest keeps. If one were missing, the backup's would silently take its name."""
+        config = self._scene.settings(rescue.guest)
+        disks = {slot: disk for slot, disk in config.disks.items() if slot in rescue.surviving_slots}
+        if missing := Copies(self._scene).list_missing(rescue.guest, rescue.node, disks):
+            raise ProxmoxError(f"{rescue.node} does not have {listed([disks[slot].volume for slot in missing])}")
+        return [config.disks_with_unused[slot].volume for slot in rescue.surviving_slots]
 
     def _free_cloud_init_drive(self, job: Job) -> None:
         """The restore needs its fixed name. Proxmox writes that drive anew at each start (PVE/QemuServer/Cloudinit.pm)."""

@@ -69,7 +69,8 @@ class Parking:
             if entry := self._session.waiting.get(int(vmid)):
                 self.complete(vmid, entry)
             elif begun and begun.node not in lost:
-                self._ledger.warn(f"the restore of guest {vmid} has to wait for {begun.node}", advice(begun.node))
+                problem = f"the restore of guest {vmid} has to wait for {begun.node}"
+                self._ledger.leave_unfinished(problem, advice(begun.node))
             elif begun:
                 # only the stub of the restore is there
                 self._machine.path(begun.file).unlink(missing_ok=True)

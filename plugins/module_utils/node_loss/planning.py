@@ -10,48 +10,24 @@ A guest that would go on with less than that stays down, unless the user has nam
 from __future__ import annotations
 
 import uuid
-from collections.abc import Collection, Iterator
-from dataclasses import dataclass, field, replace
+from collections.abc import Collection
+from dataclasses import replace
 from functools import cached_property
-from math import inf
 
-from ..core.findings import Invalid, listed
 from ..guests.config import Section
 from ..guests.guest import VM, Guest
-from ..maintenance import config_text, homes
+from ..lease.losses import Affected
+from ..maintenance import config_text
 from ..resources.backups.catalog import Backup, Catalog
-from ..resources.backups.saved import Saved
 from ..resources.guests.placement import Placement
 from ..restores.planning import Job
 from ..restores.space import Layout, Space
-from . import backups
-from .copies import BACKUP, DISK, Copies, Copy, list_data_disks
+from .copies import DISK, Copies, Copy, list_data_disks
+from .offers import Offer, Offers
 from .rescue import KEEP, MOVE, RESTORE, STAY, Rescue
 from .scene import Scene
 
 _NAME_IT = "To go on all the same, list it in the option guests"
-
-
-@dataclass
-class _Offer:
-    """What a guest would have on one node. C(obstacles): why it cannot go there."""
-
-    node: str
-    sources: dict[str, Copy]
-    lost: list[str]
-    obstacles: list[str] = field(default_factory=list)
-
-    @property
-    def rank(self) -> tuple[int, list[float]]:
-        return -len(self.lost), sorted(copy.time for copy in self.sources.values())
-
-    @property
-    def is_usable(self) -> bool:
-        return not self.obstacles and "rootfs" not in self.lost and bool(self.sources or not self.lost)
-
-    @property
-    def needs_backup(self) -> bool:
-        return any(copy.kind == BACKUP for copy in self.sources.values())
 
 
 class Planner:
@@ -59,7 +35,7 @@ class Planner:
 
     def __init__(self, scene: Scene) -> None:
         self._scene, self._view, self._request = scene, scene.view, scene.request
-        self._copies = Copies(scene.api, self._view, self._request.nodes, self._request.surviving_storages)
+        self._copies = Copies(scene)
         self._catalog = Catalog(scene.api)
         self._space = Space(scene.api, self._catalog)
         self._free_memory = scene.count_free_memory()
@@ -69,40 +45,33 @@ class Planner:
         return Placement(self._view)
 
     def is_intact(self, guest: Guest) -> bool:
-        return self._copies.is_intact(guest, self._scene.settings(guest))
+        return self._copies.is_intact(guest, [])
 
-    def plan(self, guest: Guest, start: bool, outdated: Collection[str]) -> Rescue:
-        """C(outdated): the nodes that the guest has left behind in an earlier recovery."""
+    def plan(self, guest: Guest, start: bool, affected: Affected | None) -> Rescue:
+        """C(affected): what an earlier run has recorded."""
         config = self._scene.settings(guest)
-        staying = Rescue(guest, STAY, guest.node)
         if (lock := config.settings.get("lock")) in ("create", "destroyed"):
-            return replace(staying, remarks=[f"It is incomplete (lock: {lock})"])
+            return Rescue(guest, STAY, guest.node, remarks=[f"It is incomplete (lock: {lock})"])
         if self._scene.will_be_online(guest.node) and self.is_intact(guest):
             return Rescue(guest, KEEP, guest.node, dict.fromkeys(list_data_disks(config), Copy(DISK)), start=start)
-        doubts: list[str] = []
-        choice = self._choose_backup(guest, config)
-        offers = [self._make_offer(guest, config, node, choice, doubts) for node in self._scene.list_hosts()]
-        for node in (node for node in self._scene.list_absent_nodes() if node not in outdated):
-            self._make_offer(guest, config, node, choice, doubts)
-        best = max(offers, key=lambda offer: (offer.rank, not offer.obstacles))
-        if best.lost and not best.sources:
-            doubts += choice.list_doubts(0) + [f"The {choice.backup} has none of its volumes"] * bool(choice.backup)
-            return replace(
-                staying, lost=best.lost, remarks=doubts or ["No copy of it has survived"], is_hopeless=not doubts
-            )
-        usable = [offer for offer in offers if offer.is_usable]
+        offers = Offers(self._scene, self._copies, self._catalog, self._space, guest, affected)
+        if loss := self._describe_loss(guest, offers):
+            return loss
+        best = offers.best
+        usable = [offer for offer in offers.all if offer.is_usable]
         if not usable:
-            return replace(staying, lost=best.lost, remarks=best.obstacles or ["Its root file system is lost"])
+            remarks = best.obstacles or ["Its root file system is lost", *offers.doubts]
+            may_pass = bool(offers.doubts) or any(offer.may_become_usable for offer in offers.all)
+            return Rescue(guest, STAY, guest.node, lost=best.lost, remarks=remarks, may_pass=may_pass)
         chosen = self._choose(guest, config, usable)
-        doubts += choice.list_doubts(min((copy.time for copy in chosen.sources.values()), default=inf))
-        if chosen.rank < best.rank:
-            doubts.append(f"{best.node} has newer data, but {listed(best.obstacles)}")
+        doubts = offers.list_doubts(chosen)
         if (doubts or chosen.lost) and not self._request.names(guest):
-            return replace(staying, lost=chosen.lost, remarks=[*doubts, _NAME_IT])
+            remarks = [*doubts, _NAME_IT]
+            return Rescue(guest, STAY, guest.node, lost=chosen.lost, remarks=remarks, may_pass=bool(doubts))
         rescue = Rescue(guest, MOVE, chosen.node, chosen.sources, chosen.lost, start, doubts)
-        if choice.backup and chosen.needs_backup:
-            rescue.action, rescue.job = RESTORE, self._make_job(guest, chosen.node, choice.backup)
-            rescue.backup_slots = choice.slots
+        if offers.choice.backup and chosen.needs_backup:
+            rescue.action, rescue.job = RESTORE, self._make_job(guest, chosen.node, offers.choice.backup)
+            rescue.backup_slots = offers.choice.match.slots
             whole = self._view.read_config_file(guest)
             parts = {"snapshots": whole.snapshots, "pending changes": whole.pending.settings}
             rescue.remarks += [f"Its {name} are lost" for name, part in parts.items() if part]
@@ -110,55 +79,25 @@ class Planner:
         self._take_memory(rescue, config)
         return rescue
 
-    def _choose_backup(self, guest: Guest, config: Section) -> backups.Choice:
-        if all(self._view.get_storage(disk.storage).is_shared for disk in list_data_disks(config).values()):
-            return backups.Choice()
-        own = Saved(guest.kind.type, self._scene.text(guest))
-        return backups.choose(self._catalog, int(guest.vmid), own, self._request.nodes)
+    def find_loss(self, guest: Guest, affected: Affected | None) -> Rescue | None:
+        """Return what becomes of a guest of which no copy is in reach."""
+        if not self._scene.has_local_volumes(guest):
+            return None
+        offers = Offers(self._scene, self._copies, self._catalog, self._space, guest, affected)
+        return self._describe_loss(guest, offers)
 
-    def _make_offer(
-        self, guest: Guest, config: Section, node: str, choice: backups.Choice, doubts: list[str]
-    ) -> _Offer:
-        offer, backup = _Offer(node, {}, []), choice.backup
-        for slot, disk in list_data_disks(config).items():
-            found = [self._copies.find(guest, disk, node, doubts)]
-            if backup and slot in choice.slots:
-                found.append(Copy(BACKUP, backup.time))
-            if newest := max(filter(None, found), key=lambda copy: copy.time, default=None):
-                offer.sources[slot] = newest
-            else:
-                offer.lost.append(slot)
-        if self._view.is_online(node):
-            offer.obstacles += self._list_obstacles(guest, config, node)
-            if backup and offer.needs_backup:
-                offer.obstacles += self._list_restore_obstacles(node, backup)
-        return offer
+    def _describe_loss(self, guest: Guest, offers: Offers) -> Rescue | None:
+        if offers.best.sources or not offers.best.lost:
+            return None
+        doubts = [*offers.doubts, *offers.choice.list_doubts(0)]
+        if offers.choice.backup:
+            doubts.append(f"The {offers.choice.backup} has none of its volumes")
+        rescue = Rescue(guest, STAY, guest.node, lost=offers.best.lost)
+        if doubts:
+            return replace(rescue, remarks=doubts, may_pass=True)
+        return replace(rescue, remarks=["No copy of it has survived"], is_hopeless=True)
 
-    def _list_obstacles(self, guest: Guest, config: Section, node: str) -> Iterator[str]:
-        if node != guest.node and (bound := list(homes.list_bound_slots(config))):
-            yield f"{listed(bound)} would be another disk, directory or device. Remove that from {guest.config_file}"
-        lacking = list(homes.list_missing_devices(self._view, node, config))
-        for storage in sorted(homes.list_shared_storages(self._view, config) - self._scene.reviving_storages):
-            if not homes.has_storage(self._view, node, storage):
-                lacking.append(f"the storage {storage}")
-        if guest.kind is VM and 0 < self._view.nodes[node].memory < config.memory:
-            lacking.append("the memory")
-        if lacking:
-            yield f"{node} lacks {listed(lacking)}"
-        if node in self._view.maintenance:
-            yield self._view.maintenance[node]
-        if rule := self._scene.find_forbidding_rule(guest, node):
-            yield f"{rule} does not allow {node}"
-
-    def _list_restore_obstacles(self, node: str, backup: Backup) -> list[str]:
-        saved = self._catalog.saved(backup)
-        try:
-            findings = self._space.findings(node, backup, saved, Layout.of(saved, self._request.storages))
-            return [str(finding) for finding in findings if not finding.warning]
-        except Invalid as error:
-            return [str(error.finding)]
-
-    def _choose(self, guest: Guest, config: Section, usable: Collection[_Offer]) -> _Offer:
+    def _choose(self, guest: Guest, config: Section, usable: Collection[Offer]) -> Offer:
         rank = max(offer.rank for offer in usable)
         equal = {offer.node: offer for offer in usable if offer.rank == rank}
         if guest.node in equal:
@@ -209,7 +148,7 @@ class Planner:
         if not rescue.start or rescue.guest.kind is not VM or rescue.node not in self._free_memory:
             return
         if self._free_memory[rescue.node] < config.memory and not self._request.names(rescue.guest):
-            rescue.start = False
+            rescue.start, rescue.may_pass = False, True
             rescue.remarks.append(f"It is not started, because {rescue.node} has too little free memory. {_NAME_IT}")
         else:
             self._free_memory[rescue.node] -= config.memory

@@ -6,7 +6,9 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterator
+from functools import cached_property
 
 from ..ceph.connection import Ceph
 from ..cluster.membership import Membership
@@ -29,7 +31,8 @@ def check_names(scene: Scene, local: Membership, recorded: set[str], vmids: set[
         if node not in request.nodes:
             yield Finding("remove", f"{node} is not one of the lost nodes ({listed(request.nodes)})")
         elif scene.view.is_online(node):
-            yield Finding("remove", f"{node} is online", "See 'Remove a node' in docs/hardware.md")
+            hint = "Leave it out of the removal to keep it. Otherwise, see 'Remove a node' in docs/hardware.md"
+            yield Finding("remove", f"{node} is online", hint)
     known = {*vmids, *scene.guests, *(guest.name for guest in scene.guests.values())}
     for option, names in (("guests", request.guests), ("exclude", request.exclude)):
         yield from (Finding(option, missing("guest", name, known)) for name in names if name not in known)
@@ -40,7 +43,8 @@ def check_quorum(scene: Scene, local: Membership) -> Iterator[Finding]:
     absent = sorted(name for name, member in local.members.items() if not member.online)
     gone = scene.request.nodes if scene.request.is_rejoining else scene.request.remove
     if not local.quorate and not (absent and set(absent) <= set(gone)):
-        hint = f"Start them. If they never return, name all of them in the options nodes and remove: {','.join(absent)}"
+        hint = "Start them, or repair the corosync links. If they never return, name all of them"
+        hint += f" in the options nodes and remove: {','.join(absent)}"
         yield Finding("", f"the cluster has no quorum without {listed(absent) or 'corosync'}", hint)
 
 
@@ -59,8 +63,9 @@ class Silence:
     def check(self) -> Iterator[Finding]:
         if not self._nodes:
             return
-        hint = f"{signs_of_life.TURN_IT_OFF}. If another machine has such an address, list it in the option ignore_addresses"
-        yield from self._refuse(self._of_addresses(), hint)
+        hint = "If another machine has such an address, list it in the option ignore_addresses"
+        answering = self._of_addresses()
+        yield from self._refuse(answering, hint)
         try:
             signs = [sign for node in self._nodes if self._ceph for sign in signs_of_life.of_ceph(self._ceph, node)]
         except ProxmoxError as error:
@@ -69,12 +74,17 @@ class Silence:
         if any(name.startswith("ceph-quorum-") for name in self._scene.machine.listdir(MARKS)):
             # ceph_quorum was interrupted before it could tell Ceph what it has missed
             signs, self.is_ceph_silent = [], True
-        hint = f"{signs_of_life.TURN_IT_OFF}. Ceph takes a minute to notice that, or 15 with only one other host"
-        yield from self._refuse(signs + self._of_images(), hint)
+        if not (answering or signs):
+            signs = signs_of_life.list_lasting(self._list_watchers, None if self.is_ceph_silent else self._ceph)
+        yield from self._refuse(signs, "Ceph takes a minute to notice a dead node, or 15 with only one other host")
 
     def _refuse(self, signs: list[str], hint: str) -> Iterator[Finding]:
+        remedy = signs_of_life.TURN_IT_OFF
+        if not self._local.quorate:
+            own = self._scene.machine.hostname
+            remedy = f"They may have quorum without {own}. Run 'pvecm status' there, and keep the side that has quorum"
         if signs:
-            yield Finding("", f"{listed(self._nodes)} is not off: {'; '.join(signs)}", hint)
+            yield Finding("", f"{listed(self._nodes)} is not off: {'; '.join(signs)}", f"{remedy}. {hint}")
 
     def _of_addresses(self) -> list[str]:
         """A node with a new boot disk answers, but its old guests must not."""
@@ -93,11 +103,34 @@ class Silence:
                 owners |= dict.fromkeys(signs_of_life.list_addresses(self._local, node), node)
         for address in answers.resolve(request.ignore_addresses):
             owners.pop(address, None)
+        # one of several nodes may be back
+        for node in set(request.nodes) - set(self._nodes):
+            for address in self._list_own_addresses(node):
+                owners.pop(address, None)
         return signs_of_life.of_addresses(self._scene.machine, owners)
 
-    def _of_images(self) -> list[str]:
+    def _list_own_addresses(self, node: str) -> set[str]:
+        """Return those of a node that is online."""
+        addresses = signs_of_life.list_addresses(self._local, node)
+        with contextlib.suppress(ProxmoxError):
+            for row in self._scene.api.get(f"/nodes/{node}/network"):
+                addresses |= answers.resolve([row.get("address") or "", row.get("address6") or ""])
+        return addresses
+
+    @cached_property
+    def _other_machines(self) -> dict[str, str]:
+        """By address, the machines that are not lost."""
+        names = dict.fromkeys(answers.resolve(self._scene.request.ignore_addresses), "that machine")
+        for node, member in self._local.members.items():
+            if member.online:
+                names |= dict.fromkeys(self._list_own_addresses(node), node)
+        return names
+
+    def _list_watchers(self) -> list[signs_of_life.Watcher]:
+        """Return those that may be on a lost node. Any other only holds back its guest."""
         scene = self._scene
-        signs: list[str] = []
+        suspects = []
+        self.unproven = {}
         storages = dict(scene.view.storages)
         for guest in self._guests:
             config = scene.settings(guest)
@@ -108,10 +141,14 @@ class Silence:
                 self.unproven[guest.vmid] = "Ceph does not answer"
                 continue
             try:
-                signs += signs_of_life.of_images(scene.machine, guest.title, config, storages)
+                for watcher in signs_of_life.of_images(scene.machine, guest.title, config, storages):
+                    if name := self._other_machines.get(watcher.address):
+                        self.unproven[guest.vmid] = f"{watcher}. Stop or unmap what uses it on {name}"
+                    else:
+                        suspects.append(watcher)
             except ProxmoxError as error:
                 self.unproven[guest.vmid] = reason(error)
-        return signs
+        return suspects
 
     def list_ceph_storages(self) -> set[str]:
         """Return those of the cluster's own Ceph."""

@@ -7,26 +7,22 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator
-from functools import partial
+from functools import cache, partial
 
 from ..core import wording
 from ..core.errors import ApiError, ProxmoxError, Timeout
 from ..core.findings import listed
 from ..core.lost_node import advice
 from ..core.wait import Deadline
-from ..guests.cluster_view import Listing
 from ..guests.guest import Guest
-from ..guests.storages import Storage
 from ..lease.losses import Affected, Pin
-from ..maintenance import homes
 from ..resources.backups.catalog import reason
 from ..resources.replication import runs
 from ..resources.replication.job_state import Job
 from . import ha_guests
 from .copies import Copies
-from .datasets import Datasets, choose_kept_name
 from .ledger import Ledger, despite_lost_answers
+from .old_volumes import OldVolumes
 from .scene import Scene
 
 
@@ -34,11 +30,13 @@ class Release:
     def __init__(self, scene: Scene, ledger: Ledger) -> None:
         self._scene, self._ledger = scene, ledger
         self._api, self._view, self._state = scene.api, scene.view, ledger.state
-        self._datasets = Datasets(scene.api)
-        self._copies = Copies(scene.api, scene.view, ())
+        self._copies = Copies(scene)
+        self._old_volumes = cache(partial(OldVolumes, scene, ledger))
 
     def run(self) -> None:
         nodes = self._scene.request.nodes
+        for node in filter(self._view.is_online, nodes):
+            self._old_volumes(node).free_cloud_init_drives()
         for vmid, affected in list(self._state.guests.items()):
             if not affected.parked and {affected.origin, *affected.outdated}.intersection(nodes):
                 self._release_guest(self._scene.guests.get(vmid), affected)
@@ -68,36 +66,19 @@ class Release:
 
     def _set_aside(self, guest: Guest, node: str) -> bool:
         """Return whether no job can touch the old volumes of a guest on a node any more."""
-        if not (self._view.is_online(node) and self._copies.is_intact(guest, self._scene.settings(guest))):
+        if not self._view.is_online(node):
             return False
+        doubts: list[str] = []
         try:
-            for storage, volume in list(self._list_left_behind(guest, node)):
-                name = choose_kept_name(volume) if storage.settings.get("type") == "zfspool" else None
-                change = wording.entry(
-                    {"action": "set aside", "item": volume, "node": node}, "set aside", f"{volume} on {node}"
-                )
-                if name:
-                    self._ledger.make(change, partial(self._datasets.set_aside, node, storage, volume, name))
-                self._ledger.kept.setdefault(node, []).append(name or volume)
+            if self._copies.is_intact(guest, doubts):
+                self._old_volumes(node).set_aside(guest)
+                return True
         except ProxmoxError as error:
-            problem = f"the old volumes of {guest.title} on {node} cannot be set aside: {reason(error)}"
-            self._ledger.warn(problem, "Its replication to that node stays paused. Repair that, and run again")
-            return False
-        return True
-
-    def _list_left_behind(self, guest: Guest, node: str) -> Iterator[tuple[Storage, str]]:
-        residents = [self._scene.text(other) for other in self._scene.guests.values() if other.node == node]
-        used = self._scene.settings(guest).list_data_storages()
-        for storage in self._view.storages.values():
-            if not (storage.is_local and storage.takes(guest.kind) and storage.is_enabled_on(node)):
-                continue
-            if not homes.has_storage(self._view, node, storage.name):
-                if storage.name in used:
-                    raise ProxmoxError(f"the storage {storage.name} is inactive")
-                continue
-            for volume in self._view.listings.get(Listing(node, storage.name, guest.kind.content)) or ():
-                if volume.vmid == guest.vmid and not any(_mentions(text, volume.id) for text in residents):
-                    yield storage, volume.id
+            doubts.append(reason(error))
+        if doubts:
+            problem = f"the old volumes of {guest.title} on {node} cannot be set aside: {listed(doubts)}"
+            self._ledger.leave_unfinished(problem, "Its replication to that node stays paused")
+        return False
 
     def _is_ready(self, node: str) -> bool:
         """Return whether HA may move guests to a node. A container would be down during the whole first replication."""
@@ -188,7 +169,3 @@ class Release:
             f"the {subject} stays off, because that guest is in the HA state error", "Repair it, and run again"
         )
         return False
-
-
-def _mentions(config: str, volume: str) -> bool:
-    return any(f"{volume}{end}" in f"{config}\n" for end in (",", "\n", "/"))

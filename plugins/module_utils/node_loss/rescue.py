@@ -26,6 +26,7 @@ class Rescue:
     """C(node): where the guest will be. C(sources): by slot, the copy that it goes on with. C(lost): the slots without one.
 
     C(remarks): why it stays, or what else the user has to know. C(is_hopeless): nothing of it has survived.
+    C(may_pass): a later run may get past what keeps it down. C(failure): why it is not back, although this run has tried.
     C(backup_slots): where the backup has the data of each slot. C(edits): settings that cannot be taken along.
     """
 
@@ -37,6 +38,8 @@ class Rescue:
     start: bool = False
     remarks: list[str] = field(default_factory=list)
     is_hopeless: bool = False
+    may_pass: bool = False
+    failure: str = ""
     job: Job | None = None
     backup_slots: Mapping[str, str] = field(default_factory=dict)
     edits: dict[str, str | None] = field(default_factory=dict)
@@ -49,6 +52,10 @@ class Rescue:
     def surviving_slots(self) -> list[str]:
         return [slot for slot, copy in self.sources.items() if copy.kind != BACKUP]
 
+    @property
+    def is_down(self) -> bool:
+        return self.action == STAY or self.is_hopeless or self.may_pass or bool(self.failure)
+
     def _describe_sources(self) -> str:
         slots = defaultdict(list)
         for slot, copy in self.sources.items():
@@ -59,6 +66,8 @@ class Rescue:
         return "with " + " and ".join(f"{listed(names)} from {copy}" for copy, names in slots.items())
 
     def __str__(self) -> str:
+        if self.failure:
+            return f"{self.guest.title} is not back: {self.failure}"
         if self.action == STAY:
             outcome = f"stays down on {self.node}"
         elif self.action == LEAVE_TO_HA:
@@ -79,6 +88,7 @@ class Rescue:
             "time": oldest and oldest.known_time,
             "lost": self.lost,
             "start": self.start,
+            "down": self.is_down,
             "text": str(self),
         }
 

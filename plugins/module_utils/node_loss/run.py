@@ -35,8 +35,18 @@ class Recovery:
         self._ledger, self._session = ledger, session
         self._parking = Parking(ledger, session)
         self.rescues: dict[str, Rescue] = {}
-        self.failures: dict[str, str] = {}
-        self.locations: list[dict[str, object]] = []
+        self.locations: list[dict[str, object]] | None = None
+
+    def list_rescues(self) -> list[Rescue]:
+        return [self.rescues[vmid] for vmid in sorted(self.rescues, key=int)]
+
+    def list_unfinished(self) -> list[str]:
+        """Return what a later run may still achieve. A guest that the user has left out is none of that."""
+        unfinished = []
+        for rescue in self.list_rescues():
+            if rescue.failure or (rescue.may_pass and self._request.selects(rescue.guest)):
+                unfinished.append(str(rescue))
+        return [*unfinished, *self._ledger.unfinished]
 
     def _look(self) -> Scene:
         return Scene(self._api, self._machine, self._request)
@@ -58,7 +68,7 @@ class Recovery:
         self._rescue(scene, unproven, scene.guests, ceph)
         if not ledger.is_preview:
             self._follow_ha(scene, unproven, ceph)
-        if self._request.remove and not self.failures:
+        if self._request.remove and not any(rescue.failure for rescue in self.rescues.values()):
             farewell = Farewell(self._look(), ledger, ceph, list(self.rescues.values()))
             self.locations = farewell.list_locations()
             farewell.run(self._parking)
@@ -66,14 +76,12 @@ class Recovery:
 
     def _rescue(self, scene: Scene, unproven: Mapping[str, str], vmids: Collection[str], ceph: Ceph | None) -> None:
         rescues = list(Triage(scene, self._ledger, unproven).plan(vmids))
-        self.rescues |= {rescue.guest.vmid: rescue for rescue in rescues}
         for guest in (rescue.guest for rescue in rescues if rescue.action == LEAVE_TO_HA):
             if scene.has_local_volumes(guest):
                 holds.hold(scene, self._ledger, guest, guest.node)
         blocked_pools.warn_of_restores(scene, self._ledger, rescues, ceph)
-        mover = Mover(scene, self._ledger, self._session)
-        mover.run(rescues)
-        self.failures |= mover.failures
+        Mover(scene, self._ledger, self._session).run(rescues)
+        self.rescues |= {rescue.guest.vmid: rescue for rescue in rescues}
 
     def _follow_ha(self, scene: Scene, unproven: Mapping[str, str], ceph: Ceph | None) -> None:
         """Wait for HA, and rescue the guests that it has put on a node without their disks."""
@@ -86,9 +94,24 @@ class Recovery:
         for guest in (scene.guests[vmid] for vmid in awaited if vmid in scene.guests):
             if guest.node in self._request.nodes:
                 self._ledger.warn(f"HA has not recovered {guest.title} yet", "See 'ha-manager status', and run again")
-            else:
-                awaited[guest.vmid].node, awaited[guest.vmid].remarks = guest.node, [f"It is on {guest.node} now"]
+            awaited[guest.vmid].node = guest.node
         self._rescue(scene, unproven, awaited, ceph)
+        self._check_ha([rescue for rescue in self.rescues.values() if rescue.action == LEAVE_TO_HA], scene)
+
+    def _check_ha(self, rescues: list[Rescue], scene: Scene) -> None:
+        """Note what HA has made of the guests that were left to it."""
+        moved = {sid_of(rescue.guest) for rescue in rescues if not scene.view.is_offline(rescue.node)}
+        failed = ha_guests.await_starts(scene.ha, moved, self._request.timeout)
+        for rescue in rescues:
+            sid = sid_of(rescue.guest)
+            if rescue.is_hopeless:
+                continue
+            if sid not in moved:
+                rescue.remarks, rescue.may_pass = [f"It is still on {rescue.node}. See 'ha-manager status'"], True
+            elif sid in failed:
+                rescue.remarks, rescue.may_pass = ["It has not started. See 'ha-manager status'"], True
+            else:
+                rescue.remarks = [f"It is on {rescue.node} now"]
 
     def _prepare_rejoin(self, scene: Scene) -> None:
         """From the moment that the node is a member, HA would move guests to it and start those that are still there."""

@@ -25,6 +25,7 @@ from ..lease.record import Record
 from ..maintenance.ha import Ha
 from ..node.machine import Machine
 from ..resources.guests.reading.cluster import read_cluster
+from ..resources.new_vmids import NewVmids
 from ..resources.replication import runs
 from ..resources.replication.job_state import Job
 
@@ -99,6 +100,11 @@ class Scene:
         """Those of the datacenter."""
         return dict(self.api.get("/cluster/options"))
 
+    @cached_property
+    def new_vmids(self) -> NewVmids:
+        """The VMID of a guest is free during its restore, so these limits may apply."""
+        return NewVmids.read(self.api, self.machine)
+
     def list_jobs_on(self, node: str) -> list[Job]:
         """Reading their state takes a lock of the cluster, so a preview without quorum finds none."""
         if node not in self._jobs:
@@ -139,12 +145,24 @@ class Scene:
     def ha_status(self) -> Mapping[str, Any]:
         return self.ha.status()
 
+    def ha_service(self, guest: Guest) -> Mapping[str, object]:
+        """Return what the manager has noted of a guest."""
+        services: Mapping[str, Mapping[str, object]] = self.ha_status.get("service_status") or {}
+        return services.get(sid_of(guest), {})
+
     def will_ha_recover(self, guest: Guest) -> bool:
-        """The manager leaves a guest alone that has failed before, or that was frozen for a reboot of its node."""
-        if self.requested_state(guest) not in ("started", "stopped"):
+        """The manager leaves a guest alone that has failed before, or that was frozen for a reboot of its node.
+
+        Nor does it fence a node in maintenance for a stopped guest (next_state_stopped in PVE/HA/Manager.pm).
+        """
+        requested, state = self.requested_state(guest), self.ha_service(guest).get("state")
+        if requested not in ("started", "stopped"):
             return False
-        service = (self.ha_status.get("service_status") or {}).get(sid_of(guest), {})
-        return bool(self.ha_status.get("disarm")) or service.get("state") not in ("freeze", "error")
+        if self.ha_status.get("disarm"):
+            return True
+        if requested == state == "stopped" and self.ha_status["node_status"].get(guest.node) == "maintenance":
+            return False
+        return state not in ("freeze", "error")
 
     def will_be_online(self, node: str) -> bool:
         return self.view.is_online(node) or (self.request.is_rejoining and node in self.request.nodes)

@@ -7,8 +7,10 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
 
 from ..guests.guest import Guest
+from ..lease.losses import Affected
 from .ledger import Ledger
 from .planning import Planner
 from .rescue import LEAVE_TO_HA, STAY, Rescue
@@ -55,25 +57,29 @@ class Triage:
         scene, affected = self._scene, self._ledger.state.guests.get(guest.vmid)
         is_off = not scene.will_be_online(guest.node)
         if is_off and scene.will_ha_recover(guest) and not (affected and affected.ha_state):
-            return self._leave_to_ha(guest)
+            return self._leave_to_ha(guest, affected)
         if not self._request.selects(guest):
             return Rescue(guest, STAY, guest.node, remarks=["It was left out"])
         if is_off and guest.vmid in self._unproven:
-            return Rescue(guest, STAY, guest.node, remarks=[self._unproven[guest.vmid]])
+            return Rescue(guest, STAY, guest.node, remarks=[self._unproven[guest.vmid]], may_pass=True)
         start = scene.requested_state(guest) == "started" or bool(affected and affected.start)
         start = start and not scene.settings(guest).is_template
-        rescue = self._planner.plan(guest, start, affected.outdated if affected else ())
+        rescue = self._planner.plan(guest, start, affected)
         if affected and affected.start is None and rescue.action != STAY and not rescue.start:
             rescue.remarks.append("Nothing tells whether it was running")
         return rescue
 
-    def _leave_to_ha(self, guest: Guest) -> Rescue:
-        scene = self._scene
+    def _leave_to_ha(self, guest: Guest, affected: Affected | None) -> Rescue:
+        scene, loss = self._scene, self._planner.find_loss(guest, affected)
         if scene.ha_status.get("disarm"):
-            return Rescue(guest, STAY, guest.node, remarks=["HA is disarmed. Run 'ha-manager crm-command arm-ha'"])
+            remark = "HA is disarmed. Run 'ha-manager crm-command arm-ha'"
+            return loss or Rescue(guest, STAY, guest.node, remarks=[remark], may_pass=True)
         rules = {scene.find_forbidding_rule(guest, node) for node in scene.list_hosts()}
         if all(rules):
-            return Rescue(guest, STAY, guest.node, remarks=[f"T{min(rules)[1:]} allows no other node"])
+            return loss or Rescue(guest, STAY, guest.node, remarks=[f"T{min(rules)[1:]} allows no other node"])
+        if loss:
+            # the manager moves its configuration all the same
+            return replace(loss, action=LEAVE_TO_HA)
         rescue = Rescue(guest, LEAVE_TO_HA, guest.node)
         if scene.has_local_volumes(guest):
             rescue.remarks.append("If HA puts it on a node without its disks, it is rescued from there")

@@ -12,16 +12,16 @@ from ...module_utils.core.effects import Change
 from ...module_utils.core.findings import listed, missing
 from ...module_utils.core.lost_node import advice
 from ...module_utils.core.parsers import read_list
-from ..cluster import inventory_edits
+from ...module_utils.guests.guest import KINDS
+from ...module_utils.node.running_guests import RunningGuest
 from ..cluster.members import has_joined
-from ..validation.raw import plain
-from . import gate, hints, members, power, survivors
+from . import gate, members, power, survivors
 from .context import READ, Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("recover", run_by="playbooks/recover.yml")
 # What has happened to a node
-OFF, REINSTALLED, BACK = "is off", "was installed anew", "is online"
+OFF, REINSTALLED, BACK = "does not answer", "was installed anew", "is online"
 # The exit code of a shell that has not found a program
 _NO_PYTHON = 127
 _REASON = "return of a node with a new boot disk"
@@ -32,13 +32,13 @@ def _node_name(host: Host, name: str) -> str:
     return str(host.run.host(name).values["pve_host_name"]) if name in host.run.nodes else name
 
 
-def _inventory_name(host: Host, name: str) -> str:
+def inventory_name(host: Host, name: str) -> str:
     return next((one for one in host.run.nodes if name in (one, _node_name(host, one))), name)
 
 
 def named(host: Host, variable: str = "pve_recover_node") -> list[str]:
     """Return the inventory's names of the nodes in a variable."""
-    return list(dict.fromkeys(_inventory_name(host, name) for name in host.values.get(variable, ())))
+    return list(dict.fromkeys(inventory_name(host, name) for name in host.values.get(variable, ())))
 
 
 def node_names(host: Host, variable: str = "pve_recover_node") -> list[str]:
@@ -54,11 +54,11 @@ def situations(host: Host) -> dict[str, str]:
     return dict(host.answer("recover.situation").get("nodes", {}))
 
 
-def _leader(host: Host) -> str:
+def leader(host: Host) -> str:
     return str(host.answer("recover.situation").get("leader", ""))
 
 
-def _is_rejoin(host: Host) -> bool:
+def is_rejoin(host: Host) -> bool:
     return bool(host.answer("recover.situation").get("rejoining"))
 
 
@@ -84,8 +84,10 @@ def login(host: Host) -> Work:
 
 @PHASE.step("node_info", reads=True)
 def read(host: Host) -> Work:
-    if host.name not in named(host) or host.answer("recover.login").get("up"):
+    if host.name not in named(host):
         yield Call({"gather": ["cluster"]})
+    elif host.answer("recover.login").get("up"):
+        yield Call({"gather": ["cluster", "strays"]})
 
 
 def _list_survivors(host: Host) -> list[Host]:
@@ -104,19 +106,43 @@ def _judge(lost: Host, survivor: Host) -> str | Problem:
         if answer.get("host_key"):
             return REINSTALLED
         if "Permission denied" in answer.get("error", ""):
-            return Problem(f"{lost.name} is on, but refuses the login: {answer['error']} Give it your SSH key first.")
+            return Problem(
+                f"{lost.name} is on, but refuses the login: {answer['error']} If it has its old installation, check"
+                " 'systemctl status pve-cluster' on its console: root's authorized_keys is a link into /etc/pve."
+                " If it was installed anew, give it your SSH key."
+            )
         return OFF
+    # without quorum here, the other side may be the cluster
+    has_quorum = survivor.node["cluster"]["quorate"]
     if not lost.node and lost.result(READ).get("rc") != _NO_PYTHON:
         reason = " ".join(str(lost.result(READ).get("msg", "no answer")).split()).rstrip(".")
+        remedy = "Repair it, or turn it off." if has_quorum else "Check with 'pvecm status' whether it has quorum."
+        return Problem(f"{lost.name} is not off: it accepts logins, but cannot be read ({reason}). {remedy}")
+    if not has_joined(lost.node, members.cluster_name(survivor)) or lost.node["cluster"]["unfinished"]:
+        return REINSTALLED
+    if lost.node["cluster"]["quorate"] and not has_quorum:
         return Problem(
-            f"{lost.name} is not off: it accepts logins, but cannot be read ({reason}). Repair it, or turn it off."
+            f"{lost.name} is not lost: it has quorum, and {survivor.name} is cut off from it. Leave {lost.name} running,"
+            f" and repair the corosync links of {survivor.name}."
         )
-    if has_joined(lost.node, members.cluster_name(survivor)) and not lost.node["cluster"]["unfinished"]:
-        return Problem(
-            f"{lost.name} is not off: it accepts logins, and is only cut off from the cluster. Its guests may still run."
-            " Repair its corosync links, or turn it off."
+    remedy = "Repair its corosync links" + ("." if lost.node["cluster"]["quorate"] else ", or turn it off.")
+    return Problem(
+        f"{lost.name} is not off: it accepts logins, and is only cut off from the cluster. Its guests may still run."
+        f" {remedy}"
+    )
+
+
+def _check_strays(lost: Host) -> Iterator[Problem | Note]:
+    """A node that was only cut off rejoins with its guests running, although their configurations have moved."""
+    if not lost.node:
+        yield Note(f"{lost.name} cannot be read. Check with 'lxc-ls --active' and 'pgrep -a kvm' what runs there.")
+    for row in lost.node.get("strays", ()):
+        guest = RunningGuest(**row)
+        elsewhere = f"is on {guest.node}, where it may run too" if guest.node else "is gone"
+        yield Problem(
+            f"{KINDS[guest.kind].noun} {guest.vmid} still runs on {lost.name}, although its configuration {elsewhere}."
+            f" Stop it on {lost.name} with '{guest.stop_command}', and run again. Nothing was changed."
         )
-    return REINSTALLED
 
 
 def _check_host_key(host: Host, lost: Host) -> Iterator[Problem | Note]:
@@ -151,20 +177,22 @@ def situation(host: Host) -> Work:
             " If the whole cluster is lost, use playbooks/restore.yml."
         )
         return
-    leader, found = others[0], {}
+    survivor, found = others[0], {}
     for name in named(host):
-        outcome = _judge(host.run.host(name), leader)
+        outcome = _judge(host.run.host(name), survivor)
         if isinstance(outcome, Problem):
             yield outcome
         found[name] = outcome
         if outcome == REINSTALLED:
             yield from _check_host_key(host, host.run.host(name))
-    unfinished = leader.node["cluster"].get("rejoining", ())
+        if outcome == BACK and name in host.run.play:
+            yield from _check_strays(host.run.host(name))
+    unfinished = survivor.node["cluster"].get("rejoining", ())
     rejoining = [name for name, one in found.items() if one == REINSTALLED]
     rejoining += [name for name, one in found.items() if one == BACK and _node_name(host, name) in unfinished]
     if rejoining:
         yield from _check_rejoin(host, {**found, **dict.fromkeys(rejoining, REINSTALLED)})
-    yield Call(returns={"nodes": found, "leader": leader.name, "rejoining": rejoining})
+    yield Call(returns={"nodes": found, "leader": survivor.name, "rejoining": rejoining})
 
 
 def _list_addresses(lost: Host) -> Iterator[object]:
@@ -181,21 +209,22 @@ def _list_addresses(lost: Host) -> Iterator[object]:
 
 def _options(host: Host, state: str) -> Data:
     lost = [host.run.host(name) for name in named(host) if name in host.run.nodes]
+    away = [one for one in lost if situations(host).get(one.name) != BACK]
     names = ("guests", "exclude", "ignore_addresses", "storages", "workers", "timeout")
     options = host.values.pick(**{name: f"pve_recover_{name}" for name in names})
     options |= {"nodes": node_names(host), "state": state, "remove": node_names(host, "pve_recover_remove")}
     options["running"] = [str(guest.vmid) for guest in survivors.guests(host) if guest.item.get("running")]
-    options["addresses"] = sorted({str(address) for one in lost for address in _list_addresses(one)})
+    options["addresses"] = sorted({str(address) for one in away for address in _list_addresses(one)})
     options["surviving_storages"] = sorted({item["name"] for one in lost for item in one.values["pve_storage_local"]})
     return options
 
 
 def _first_call(host: Host) -> Work:
-    if host.name == _leader(host):
-        yield Call(_options(host, "rejoining" if _is_rejoin(host) else "recovered"))
+    if host.name == leader(host):
+        yield Call(_options(host, "rejoining" if is_rejoin(host) else "recovered"))
 
 
-def _list_powered(host: Host) -> list[str]:
+def list_powered(host: Host) -> list[str]:
     off = [name for name, one in situations(host).items() if one == OFF and name in host.run.nodes]
     return [name for name in off if power.has_bmc(host.run.host(name))]
 
@@ -207,13 +236,14 @@ def acts(host: Host) -> bool:
 
 @PHASE.decision
 def rejoins(host: Host) -> bool:
-    return acts(host) and _is_rejoin(host)
+    return acts(host) and is_rejoin(host)
 
 
 @PHASE.decision
 def previews(host: Host) -> bool:
     """A confirmed run only looks first if it is about to cut the power, or to change Ceph's monitors."""
-    return not acts(host) or bool(_list_powered(host) or named(host, "pve_recover_remove"))
+    has_returned = BACK in situations(host).values()
+    return not acts(host) or has_returned or bool(list_powered(host) or named(host, "pve_recover_remove"))
 
 
 @PHASE.step("node_recover", reads=True)
@@ -222,51 +252,19 @@ def preview(host: Host) -> Work:
     return _first_call(host)
 
 
-def _describe(host: Host, result: Data) -> Iterator[Note]:
-    yield from (Note(hints.reworded("node_recover", f"{guest['text']}.")) for guest in result.get("guests", ()))
-    for node, volumes in result.get("kept", {}).items():
-        yield Note(f"{node} keeps {listed(volumes)}. That data may be newer than what the guests have now.")
-    if names := named(host, "pve_recover_remove"):
-        written = {name: plain(host.run.variables[name]) for name in host.run.variables if _is_site_variable(name)}
-        hosts = [name for name in names if name in host.run.nodes]
-        edits = inventory_edits.list_edits(written, hosts, node_names(host, "pve_recover_remove"), result)
-        yield from (Note(f"Edit the inventory: {edit}.") for edit in edits)
-        yield Note("After these edits, run site.yml. It also adapts a QDevice to the new number of nodes.")
-
-
-def _is_site_variable(name: str) -> bool:
-    return name.startswith("pve_") and not name.startswith("pve_recover_")
-
-
-@PHASE.step(reads=True)
-def page(host: Host) -> Work:
-    result = host.run.host(_leader(host)).answer("recover.preview")
-    lines = [f"{name} {one}." for name, one in situations(host).items()]
-    if _is_rejoin(host):
-        lines.append("It is set up as by site.yml, and rejoins under its name with the data on its other disks.")
-    lines += [f"The BMC of {name} will cut its power." for name in _list_powered(host)]
-    if acts(host):
-        yield from map(Note, lines)
-        return
-    lines += _describe(host, result)
-    lines += [f"Will {change}." for change in result.get("other_changes", ())]
-    if host.run.check_mode:
-        yield from map(Note, lines)
-    if not is_confirmed(host):
-        go_on = f"To go on, run with -e pve_recover_confirm={','.join(named(host))}."
-        yield Note(go_on) if host.run.check_mode else Problem("\n".join([*lines, f"Nothing was changed. {go_on}"]))
-
-
 @PHASE.step("bmc")
 def cut_power(host: Host) -> Work:
-    if acts(host) and host.name in _list_powered(host):
+    if acts(host) and host.name in list_powered(host):
         yield Call(power.bmc_options(host, power="off"), [Change("turn off", host.name)])
 
 
 @PHASE.step(reads=True)
 def dark(host: Host) -> Work:
     """A machine without power has no BMC either."""
-    if host.name in _list_powered(host) and "machine" not in (answer := host.answer("recover.cut_power")) and answer:
+    answer = host.answer("recover.cut_power") if host.name in list_powered(host) else {}
+    if "machine" in answer:
+        yield Note(f"{host.name} is off, as its BMC confirms.")
+    elif answer:
         text = f"The BMC of {host.name} does not confirm that it is off: {answer.get('msg')}"
         yield Call(returns={"warnings": [f"{text} The recovery goes on, because nothing else shows that it runs."]})
 
@@ -278,25 +276,17 @@ def hold(host: Host) -> Work:
 
 @PHASE.step("cluster_gate")
 def lock(host: Host) -> Work:
-    if host.name == _leader(host):
+    if host.name == leader(host):
         yield gate.call(host, "locked", reason=_REASON)
 
 
 @PHASE.step("node_recover")
 def guests(host: Host) -> Work:
-    if host.name == _leader(host):
+    if host.name == leader(host):
         yield Call(_options(host, "recovered"))
 
 
 @PHASE.step("cluster_gate")
 def unlock(host: Host) -> Work:
-    if host.name == _leader(host) and _is_rejoin(host):
+    if host.name == leader(host) and is_rejoin(host):
         yield gate.call(host, "unlocked", reason=_REASON)
-
-
-@PHASE.step(reads=True)
-def outcome(host: Host) -> Work:
-    yield from _describe(host, host.run.host(_leader(host)).answer("recover.guests"))
-    leaving = named(host, "pve_recover_remove")
-    for name in (name for name, one in situations(host).items() if one == OFF and name not in leaving):
-        yield Note(f"{name} stays a member. Run the same command when it is back, with its old or a new boot disk.")

@@ -37,7 +37,7 @@ from ..validation import handover
 from ..verify.findings import examine_cluster
 from ..verify.outcome import Outcome, outcome_of
 from ..verify.summary import summary_lines
-from . import backup, guest, guest_system, health_policy, result_files, tracking, verify_servers
+from . import backup, guest, guest_system, health_policy, members, rejoining, result_files, tracking, verify_servers
 from .context import SEEN, Data, Host, cached, node_of
 from .model import Call, Phase, Problem, Work
 
@@ -205,7 +205,7 @@ def _examine_nodes(host: Host, consumer: Consumer) -> Examination:
         mons = values["pve_verify_ceph_mons"]
         mgrs = values["pve_ceph_mgrs"] if "pve_ceph_mgrs" in host.run.variables else mons
         wanted = Daemons(mons, mgrs, **values.pick(mds="pve_ceph_mds", rgw="pve_ceph_rgw"))
-        accept = [*values.get("pve_ceph_health_accept", ()), *_own_flags(host)]
+        accept = [*values.get("pve_ceph_health_accept", ()), *_own_flags(host), *rejoining.list_tolerated_checks(host)]
         examine_ceph(examination, _cephs(host), names, wanted, accept)
     return examination
 
@@ -341,7 +341,8 @@ def result(host: Host) -> Work:
     found = host.result("__pve_verdict")
     failures = list(found["findings"]) if found and not found["passed"] else []
     for name in host.run.postponed:
-        text = f"{name} is off: all that concerns it is postponed, and the rest is done. Run again when it is back."
+        reason = members.describe_absence(host, name)
+        text = f"{reason}: all that concerns it is postponed, and the rest is done. Run again when it is back."
         if offline := found.get("offline", {}).get(name):
             failures = [one for one in failures if one != offline]
             text = f"{text} {offline.partition('. ')[2]}".strip()

@@ -17,8 +17,6 @@ from ..rows.volumes import Orphans
 from .survey import Survey
 from .volumes import Contents, split_volume
 
-# Two storages that agree in these settings show the same volumes
-_PLACE = ("type", "path", "pool", "namespace", "monhost", "vgname", "thinpool")
 # In a volume chain, such a file is the base of a live disk (parse_name_dir in PVE/Storage/Plugin.pm)
 _SNAPSHOT_FILE = re.compile(r"\d+/snap-.*\.qcow2")
 _MENTION = re.compile(r"([A-Za-z][\w.-]*):([^\s,:=]+)")
@@ -41,9 +39,7 @@ class _Users:
 
     def __init__(self, survey: Survey) -> None:
         self._survey = survey
-        self._places = {
-            name: tuple(definition.get(key) for key in _PLACE) for name, definition in survey.probe.definitions.items()
-        }
+        self._places = {name: Storage(name, definition).place for name, definition in survey.probe.definitions.items()}
         self._mentions: dict[str, set[tuple[object, str]]] = {}
 
     def need(self, volume: VolumeId, storage: Storage) -> bool:

@@ -11,7 +11,8 @@ from dataclasses import dataclass
 from enum import Enum
 
 from ...core.lost_node import advice
-from ...guests.guest import CONTAINER, KINDS
+from ...guests.guest import KINDS
+from ...node.running_guests import RunningGuest
 from ..check import OFTEN, Context, Fault, Faults, Quiet, Rows, Severity, Unknown
 from .backups import first_of
 from .storages import RELIEF_PERCENT
@@ -181,8 +182,7 @@ def returned(reading: Returned, _context: Context) -> Faults:
 )
 def stray(reading: Stray, context: Context) -> Faults:
     kind = KINDS[reading.kind]
-    # 'pct stop' and 'qm stop' need the configuration
-    command = f"lxc-stop --kill -n {reading.vmid}" if kind is CONTAINER else f"kill {reading.pid}"
+    command = RunningGuest(reading.kind, reading.vmid, reading.pid).stop_command
     text = f"{kind.noun} {reading.vmid} runs here, although"
     if reading.owner:
         text += f" {reading.owner} has its configuration, so it may run twice"

@@ -40,7 +40,7 @@ def machine_with(root, answer):
 
 def watchers(machine, **settings):
     storages = {"ceph": Storage("ceph", {"type": "rbd", **settings}), "nas": Storage("nas", {"type": "nfs"})}
-    return list(signs_of_life.of_images(machine, "VM 110", VM, storages))
+    return [str(watcher) for watcher in signs_of_life.of_images(machine, "VM 110", VM, storages)]
 
 
 @pytest.mark.parametrize(

@@ -52,9 +52,10 @@ HOUR = 3600
 class LossSite(Cluster):
     """C(answering): addresses. C(replicated): by job, the time of its last run. C(zfs): the commands that changed a pool."""
 
-    def __init__(self, base, monkeypatch):
-        super().__init__(base, monkeypatch, STORAGES)
+    def __init__(self, base, monkeypatch, release="9.2"):
+        super().__init__(base, monkeypatch, STORAGES, release=release)
         self.answering, self.replicated, self.zfs, self.has_zfs, self.ceph = set(), {}, [], True, None
+        self.refused_verbs = set()
         self.machine = Machine(self.root)
         self.machine.hostname = "pve1"
         self.write("corosync.conf", conf(1, 1, 2, 3))
@@ -101,14 +102,18 @@ class LossSite(Cluster):
                 f"{volume}@__replicate_{job}_{self.replicated[job]}__" for volume in volumes for job in volumes[volume]
             )
             return "\n".join(line.replace(":", "/") for line in lines)
+        if verb in self.refused_verbs:
+            raise ProxmoxError(f"{node}: zfs {verb}: dataset is busy.")
         self.zfs.append((node, verb, *words))
         volume, _at, snapshot = words[0].replace("/", ":").partition("@")
         with datasets.edit() as ledger:
             if verb == "destroy":
                 del ledger.snapshots[node][volume][snapshot.split("_")[3]]
             else:
-                assert not ledger.snapshots.get(node, {}).pop(volume, None)
-                records.put(replace(records.get(volume, node), volid=words[1].replace("/", ":")), node)
+                kept = words[1].replace("/", ":")
+                if snapshots := ledger.snapshots.get(node, {}).pop(volume, None):
+                    ledger.snapshots[node][kept] = snapshots
+                records.put(replace(records.get(volume, node), volid=kept), node)
                 records.drop(volume, node)
         return ""
 

@@ -277,8 +277,9 @@ def test_a_guest_stays_while_nobody_knows_who_has_its_image_open(site, monkeypat
 
     site.add_vm(101, "cloud", "nas")
     site.kill("pve3")
-    monkeypatch.setattr(signs_of_life, "of_images", lambda *_arguments: ["192.0.2.3 has it open"])
-    assert "pve3 is not off: 192.0.2.3 has it open" in site.recover()["msg"]
+    watcher = signs_of_life.Watcher("192.0.2.3", "vms:vm-101-disk-0", "VM 101")
+    monkeypatch.setattr(signs_of_life, "of_images", lambda *_arguments: [watcher])
+    assert "pve3 is not off: 192.0.2.3 has vms:vm-101-disk-0 of VM 101 open" in site.recover()["msg"]
     monkeypatch.setattr(signs_of_life, "of_images", silent)
     assert site.recover()["guests"][0]["action"] == "stay" and site.node_of(101) == "pve3"
 

@@ -98,7 +98,7 @@ def test_newer_data_outlasts_the_return_of_its_node(site):
     site.rounds(6)
     assert site.node_of(101) == "pve1"
     ((kept,),) = site.recover()["kept"].values()
-    assert [command[1] for command in site.zfs] == ["destroy", "rename"]
+    assert [command[1] for command in site.zfs] == ["rename", "destroy"]
     assert site.volumes("pve3") == ["tank:vm-101-disk-0", kept] and "-kept-" in kept
     assert "disable" not in site.job("101-0") and resource(site, 101).get("failback", 1) and site.record() == State()
     assert not site.recover()["changed"]

@@ -35,6 +35,11 @@ def member(*offline, **more):
     return {"node": {"cluster": {**cluster, **more}}}
 
 
+def with_stray(kind):
+    strays = [{"kind": kind, "vmid": "104", "pid": 4711, "node": "pve2"}]
+    return {LOGIN: {"up": True}, READ: {"node": {**member()["node"], "strays": strays}}}
+
+
 def run_of(host="pve1", *, check=False, lost=None, survivor=None, play=NODES, **given):
     common = {"groups": {"pve": NODES}, "pve_cluster_name": "prod", "pve_recover_node": "pve3", **given}
     hosts = HostVars({name: {**common, "inventory_hostname": name, "inventory_hostname_short": name} for name in NODES})
@@ -67,7 +72,7 @@ def test_a_wrong_request(given, problem):
 @pytest.mark.parametrize(
     ("given", "situation", "is_rejoining"),
     [
-        ({}, "is off", False),
+        ({}, "does not answer", False),
         ({"lost": {LOGIN: {"up": True}, READ: ALONE}}, "was installed anew", True),
         ({"lost": {LOGIN: {"up": True}, READ: {"rc": 127}}}, "was installed anew", True),
         ({"lost": {LOGIN: NEW_KEY}}, "was installed anew", True),
@@ -87,6 +92,9 @@ def test_the_situation(given, situation, is_rejoining):
     ("given", "problem"),
     [
         ({"lost": {LOGIN: {"up": True}, READ: member("pve1", "pve2")}}, "only cut off from the cluster"),
+        ({"lost": {LOGIN: {"up": False, "error": "Permission denied (publickey)."}}}, "systemctl status pve-cluster"),
+        ({"lost": with_stray("lxc"), "survivor": member()}, "container 104 still runs on pve3"),
+        ({"lost": with_stray("qemu"), "survivor": member()}, "Stop it on pve3 with 'kill 4711'"),
         (
             {"lost": {LOGIN: {"up": False, "error": "Permission denied (publickey)."}}},
             "pve3 is on, but refuses the login",
@@ -116,6 +124,58 @@ def test_nothing_changes_without_the_confirmation(confirm, check, acts):
     assert [call.arguments["power"] for call in task(run, "recover.cut_power").calls] == ["off"] * acts
     assert task(run, "recover.login").calls[0].arguments["host_keys"] == ["SHA256:new"] * bool(confirm)
     assert bool(task(run, "recover.page").problems) == (not confirm)
+
+
+@pytest.mark.parametrize("answer", [member("pve1", "pve2"), {"msg": "/etc/pve hangs"}], ids=["read", "unreadable"])
+def test_no_advice_to_turn_off_the_side_that_may_have_quorum(answer):
+    run = run_of(lost={LOGIN: {"up": True}, READ: answer}, survivor=member("pve3", quorate=False))
+    (found,) = task(run, "recover.situation").problems
+    assert "quorum" in found and "turn it off" not in found
+
+
+def test_only_a_bmc_says_that_a_node_is_off():
+    lines = task(after_survey(check=True), "recover.page").notes
+    assert lines[0] == "pve3 does not answer." and lines[1].startswith("Make sure that pve3 is off.")
+    confirmed = {"__pve_recover_cut_power": {"machine": {}}, "pve_power_bmc": BMC, "pve_recover_confirm": "pve3"}
+    assert task(after_survey("pve3", **confirmed), "recover.dark").notes == ["pve3 is off, as its BMC confirms."]
+
+
+def test_addresses_of_a_node_that_is_back_are_not_probed():
+    run = after_survey(survivor=member(), pve_host_address="192.0.2.3", pve_recover_confirm="pve3")
+    (call,) = task(run, "recover.guests").calls
+    assert call.arguments["addresses"] == [] and decided(run, "recover.previews")
+
+
+def test_preview_of_a_healthy_node_invites_no_run():
+    run = after_survey(check=True, survivor=member("pve2"), __pve_recover_preview={"unnamed": ["pve2"]})
+    text = "\n".join(task(run, "recover.page").notes)
+    assert "pve2 is offline" in text and "nothing to recover" in text and "To go on" not in text
+
+
+DOWN = {"vmid": 104, "name": "notes", "down": True, "text": "VM 104 notes stays down"}
+ENDED = {"guests": [DOWN], "other_changes": []}
+
+
+@pytest.mark.parametrize(
+    ("result", "failing_step"),
+    [
+        (ENDED, None),
+        ({**ENDED, "unfinished": ["a timeout"], "msg": "a timeout"}, "verdict"),
+        ({"guests": [DOWN], "msg": "The removal is refused"}, "failure"),
+    ],
+)
+def test_each_guest_has_its_line_before_the_run_fails(result, failing_step):
+    run = after_survey(pve_recover_confirm="pve3", __pve_recover_guests=result)
+    assert "VM 104 notes stays down." in task(run, "recover.outcome").notes
+    steps = {name: task(run, f"recover.{name}") for name in ("failure", "verdict")}
+    assert [name for name, step in steps.items() if step.problems] == [failing_step] * bool(failing_step)
+    assert "notes (104)" in str([*steps["verdict"].notes, *steps["verdict"].problems])
+
+
+def test_run_for_the_wrong_node_fails():
+    result = {"guests": [], "other_changes": [], "unnamed": ["pve2"]}
+    (found,) = task(after_survey(survivor=member("pve2"), __pve_recover_guests=result), "recover.verdict").problems
+    assert "pve2 is offline" in found
 
 
 def test_the_module_gets_what_the_inventory_knows():

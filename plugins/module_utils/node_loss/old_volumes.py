@@ -1,0 +1,112 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The volumes that guests have left behind on a node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from ..core import wording
+from ..core.effects import Declared
+from ..core.errors import ProxmoxError
+from ..guests.cluster_view import Listing
+from ..guests.devices import CLOUD_INIT_VOLUME
+from ..guests.guest import Guest
+from ..guests.storages import Storage, StoredVolume
+from ..guests.volume_id import VolumeId
+from ..maintenance import homes
+from ..resources.backups.catalog import reason
+from .datasets import Datasets, choose_kept_name, name_of
+from .ledger import Ledger
+from .scene import Scene
+
+
+class OldVolumes:
+    def __init__(self, scene: Scene, ledger: Ledger, node: str) -> None:
+        self._scene, self._view, self._ledger, self._node = scene, scene.view, ledger, node
+        self._datasets = Datasets(scene.api)
+
+    def set_aside(self, guest: Guest) -> None:
+        """Put them out of the reach of the guest's replication jobs. Raises ProxmoxError."""
+        for storage, volume in list(self._list_left_behind(guest)):
+            if storage.settings.get("type") == "zfspool":
+                volume = self._set_dataset_aside(storage, volume)
+            self._ledger.kept.setdefault(self._node, []).append(volume)
+
+    def _set_dataset_aside(self, storage: Storage, volume: str) -> str:
+        """Return its new ID. A busy dataset refuses the rename, and then still has its snapshots."""
+        parsed = VolumeId.parse(volume)
+        if parsed and parsed.is_base:
+            return volume
+        snapshots = self._datasets.list_replication_snapshots(self._node, storage, volume)
+        if kept := choose_kept_name(volume):
+            rename = partial(self._datasets.rename, self._node, storage, volume, kept)
+            self._ledger.make(self._describe("set aside", volume), rename)
+            volume = kept
+        if snapshots:
+            remove = partial(self._datasets.remove_snapshots, self._node, storage, volume, snapshots)
+            self._ledger.make(self._describe("remove the replication snapshots of", volume), remove)
+        return volume
+
+    def free_cloud_init_drives(self) -> None:
+        """A migration to the node needs their fixed names (PVE/QemuMigrate.pm). Proxmox writes such a drive at each start."""
+        for guest in self._scene.guests.values():
+            for disk in self._scene.settings(guest).disks.values():
+                storage = self._view.get_storage(disk.storage)
+                if disk.is_cloud_init and storage.is_local and homes.has_storage(self._view, self._node, disk.storage):
+                    self._free_cloud_init_drive(guest, storage, disk.volume)
+
+    def _free_cloud_init_drive(self, guest: Guest, storage: Storage, volume: str) -> None:
+        if self._is_in_use(storage, volume) or self._scene.is_being_changed(guest):
+            return
+        path = f"/nodes/{self._node}/storage/{storage.name}/content/{volume}"
+        try:
+            if any(found.id == volume for found in self._list_volumes(storage, guest)):
+                self._ledger.make(self._describe("free", volume), partial(self._scene.api.delete, path))
+        except ProxmoxError as error:
+            problem = f"{guest.title} may not migrate to {self._node}, because {volume} stays there: {reason(error)}"
+            self._ledger.warn(problem, "Remove it there with 'pvesm free'")
+
+    def _describe(self, action: str, volume: str) -> Declared:
+        values = {"action": action, "item": volume, "node": self._node}
+        return wording.entry(values, action, f"{volume} on {self._node}")
+
+    def _list_volumes(self, storage: Storage, guest: Guest) -> list[StoredVolume]:
+        volumes = self._view.listings.get(Listing(self._node, storage.name, guest.kind.content)) or ()
+        return [volume for volume in volumes if volume.vmid == guest.vmid]
+
+    def _list_left_behind(self, guest: Guest) -> Iterator[tuple[Storage, str]]:
+        """Two storages may show the same volume. It is listed once, under the storage that the guest uses."""
+        used = self._scene.settings(guest).list_data_storages()
+        places = set()
+        for storage in sorted(self._view.storages.values(), key=lambda storage: storage.name not in used):
+            if not (storage.is_local and storage.takes(guest.kind) and storage.is_defined_for(self._node)):
+                continue
+            if not homes.has_storage(self._view, self._node, storage.name):
+                if storage.name in used:
+                    raise ProxmoxError(f"the storage {storage.name} is inactive")
+                continue
+            if storage.place in places:
+                continue
+            places.add(storage.place)
+            for volume in self._list_volumes(storage, guest):
+                if not (CLOUD_INIT_VOLUME.search(volume.id) or self._is_in_use(storage, volume.id)):
+                    yield storage, volume.id
+
+    def _is_in_use(self, storage: Storage, volume: str) -> bool:
+        """Return whether a guest of the node names the volume, on any storage with the same place, or by its path."""
+        aliases = [other.name for other in self._view.storages.values() if other.place == storage.place]
+        names = [f"{alias}:{volume.partition(':')[2]}" for alias in aliases]
+        if pool := storage.settings.get("pool"):
+            names.append(f"/{pool}/{name_of(volume)}")
+        for resident in self._scene.guests.values():
+            if resident.node == self._node and any(_mentions(self._scene.text(resident), name) for name in names):
+                return True
+        return False
+
+
+def _mentions(config: str, volume: str) -> bool:
+    return any(f"{volume}{end}" in f"{config}\n" for end in (",", "\n", "/"))

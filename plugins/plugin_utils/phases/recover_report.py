@@ -1,0 +1,121 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""playbooks/recover.yml: the preview, the result, and whether the run fails."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...module_utils.core.findings import listed
+from ...module_utils.core.lost_node import advice
+from ..cluster import inventory_edits
+from ..validation.raw import plain
+from . import hints
+from .context import Data, Host
+from .model import Note, Problem, Work
+from .recover import (
+    BACK,
+    OFF,
+    PHASE,
+    acts,
+    inventory_name,
+    is_confirmed,
+    is_rejoin,
+    leader,
+    list_powered,
+    named,
+    node_names,
+    situations,
+)
+
+
+def _describe(host: Host, result: Data) -> Iterator[Note]:
+    yield from (Note(hints.reworded("node_recover", f"{guest['text']}.")) for guest in result.get("guests", ()))
+    for node, volumes in result.get("kept", {}).items():
+        yield Note(f"{node} keeps {listed(volumes)}. That data may be newer than what the guests have now.")
+    for node in result.get("unnamed", ()):
+        yield Note(f"{node} is offline, and not in pve_recover_node. {advice(inventory_name(host, node))}.")
+    if "locations" in result and (names := named(host, "pve_recover_remove")):
+        written = {name: plain(host.run.variables[name]) for name in host.run.variables if _is_site_variable(name)}
+        hosts = [name for name in names if name in host.run.nodes]
+        edits = inventory_edits.list_edits(written, hosts, node_names(host, "pve_recover_remove"), result)
+        yield from (Note(f"Edit the inventory: {edit}.") for edit in edits)
+        yield Note("After these edits, run site.yml. It also adapts a QDevice to the new number of nodes.")
+
+
+def _is_site_variable(name: str) -> bool:
+    return name.startswith("pve_") and not name.startswith("pve_recover_")
+
+
+def _is_idle(host: Host, result: Data) -> bool:
+    """Return whether all named nodes are online, and nothing is left of their recovery."""
+    if set(situations(host).values()) != {BACK} or is_rejoin(host):
+        return False
+    for name in set(named(host)).intersection(host.run.play):
+        if host.run.host(name).answer("recover.ceph_monitor_preview").get("actions"):
+            return False
+    return not (result.get("changes") or result.get("guests") or result.get("warnings"))
+
+
+@PHASE.step(reads=True)
+def page(host: Host) -> Work:
+    result = host.run.host(leader(host)).answer("recover.preview")
+    lines = [f"{name} {one}." for name, one in situations(host).items()]
+    if is_rejoin(host):
+        lines.append("It is set up as by site.yml, and rejoins under its name with the data on its other disks.")
+    for name in (name for name, one in situations(host).items() if one == OFF):
+        if name in list_powered(host):
+            lines.append(f"The BMC of {name} will cut its power.")
+        else:
+            lines.append(f"Make sure that {name} is off. If it is only disconnected, its guests will run twice.")
+    if acts(host):
+        yield from map(Note, lines)
+        return
+    lines += _describe(host, result)
+    lines += [f"Will {change}." for change in result.get("other_changes", ())]
+    if host.run.check_mode:
+        yield from map(Note, lines)
+    if not is_confirmed(host):
+        go_on = f"To go on, run with -e pve_recover_confirm={','.join(named(host))}."
+        if _is_idle(host, result):
+            go_on = f"There is nothing to recover for {listed(named(host))}."
+        yield Note(go_on) if host.run.check_mode else Problem("\n".join([*lines, f"Nothing was changed. {go_on}"]))
+
+
+@PHASE.step(reads=True)
+def outcome(host: Host) -> Work:
+    result = _read_result(host)
+    yield from _describe(host, result)
+    leaving = named(host, "pve_recover_remove")
+    for name in (name for name, one in situations(host).items() if one == OFF and name not in leaving):
+        yield Note(f"{name} stays a member. Run the same command when it is back, with its old or a new boot disk.")
+
+
+def _read_result(host: Host) -> Data:
+    return host.run.host(leader(host)).answer("recover.guests")
+
+
+@PHASE.step(reads=True)
+def failure(host: Host) -> Work:
+    """If the module has come to its end, the phases for a node with a new boot disk still run."""
+    result = _read_result(host)
+    if "other_changes" not in result:
+        yield Problem(result.get("msg") or f"{leader(host)} has not answered.")
+
+
+@PHASE.step(reads=True)
+def verdict(host: Host) -> Work:
+    result = _read_result(host)
+    down = [f"{guest['name']} ({guest['vmid']})" for guest in result.get("guests", ()) if guest["down"]]
+    lines = [f"These guests stay down: {listed(down)}."] if down else []
+    if result.get("unfinished"):
+        yield Problem("\n".join([result["msg"], *lines]))
+    elif result.get("unnamed") and _is_idle(host, result):
+        offline = [inventory_name(host, node) for node in result["unnamed"]]
+        yield Problem(
+            f"pve_recover_node: nothing to recover for {listed(named(host))}, but {listed(offline)} is offline."
+        )
+    else:
+        yield from map(Note, lines)

@@ -1,0 +1,161 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Until a recovery has ended, nothing migrates a guest to the node that has its newer data."""
+
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_maintenance import NodeMaintenance
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource, HaRule
+from pvestandin import maintenance
+
+from .lost_node import fixture_site  # noqa: F401
+from .test_node_recover_return import fail_over, manage, resource
+
+COMMAND = "recover.yml -e pve_recover_node=pve3"
+
+
+@pytest.fixture(autouse=True)
+def _commands(site, monkeypatch):
+    def run(_command, verb, node):
+        maintenance.ask(verb, node)
+        return Output([], 0, "")
+
+    monkeypatch.setattr(site.machine, "cli", SimpleNamespace(run=run))
+    monkeypatch.setattr(checks, "corosync_status", lambda _machine: ([], None))
+
+
+def recover_and_boot(site):
+    """VM 101 runs on pve1, and pve3 is back with its newer volume."""
+    if not (site.pve / "nodes/pve1/qemu-server/101.conf").exists():
+        site.add_vm(101, "web", "tank")
+        site.replicate("101-0", "pve1")
+        site.kill("pve3")
+    site.recover()
+    site.set_offline()
+    site.rounds(2)
+    site.schedule()
+
+
+def migrate(site, vmid=101, **options):
+    return site.run(lambda connect: GuestMigrate(connect).run(), guests=[{"vmid": vmid, "node": "pve3"}], **options)
+
+
+def drain(site, **options):
+    return site.run(lambda connect: NodeMaintenance(connect, lambda _module: None).run(), quorum=False, **options)
+
+
+@pytest.mark.parametrize("check", [True, False])
+@pytest.mark.parametrize("operation", [migrate, drain])
+def test_guest_stays_until_its_old_volume_is_set_aside(site, operation, check):
+    recover_and_boot(site)
+    assert COMMAND in operation(site, check=check)["msg"]
+    assert (site.writes, site.node_of(101)) == ([], "pve1")
+    site.recover()
+    assert operation(site).get("msg") is None and site.node_of(101) == "pve3"
+    assert [volume for volume in site.volumes("pve3") if "-kept-" in volume]
+
+
+def test_drain_shuts_the_guest_down_if_it_may(site):
+    recover_and_boot(site)
+    result = drain(site, guests={"*": "interrupt"})
+    assert (site.node_of(101), site.runs(101)) == ("pve1", False) and COMMAND in " ".join(result["warnings"])
+
+
+def test_run_from_outside_the_cluster_refuses_too(site):
+    recover_and_boot(site)
+    remote = {"api_host": "pve.example.org", "api_token_id": "root@pam!admin", "api_token_secret": "unused"}
+    assert COMMAND in migrate(site, **remote)["msg"] and site.writes == []
+    site.recover()
+    site.schedule()
+    site.call("PUT", "/cluster/replication/101-0", disable=1)
+    assert migrate(site, **remote).get("msg") is None and site.node_of(101) == "pve3"
+
+
+def test_job_that_is_still_paused_is_not_run(site):
+    recover_and_boot(site)
+    with losses.editing(site.machine, site.record()) as state:
+        state.guests["101"].outdated = []
+    assert "has paused its job 101-0" in migrate(site)["msg"] and site.writes == []
+
+
+@pytest.mark.parametrize("nodes", ["pve3:2,pve1:1", None], ids=["certain", "possible"])
+def test_drain_does_not_let_ha_choose_that_node(site, nodes):
+    site.add_vm(101, "web", "tank")
+    site.replicate("101-0", "pve1")
+    site.replicate("101-1", "pve2")
+    manage(site, 101, nodes)
+    fail_over(site)
+    site.schedule()
+    recover_and_boot(site)
+    assert COMMAND in drain(site, guests={"*": "interrupt"})["msg"]
+    site.rounds(6)
+    assert (maintenance.notes()["nodes"], site.node_of(101)) == ([], "pve1")
+
+
+def test_guest_is_not_taken_along_by_its_partner(site):
+    recover_and_boot(site)
+    site.add_vm(102, "db", "nas", node="pve1")
+    manage(site, 101)
+    manage(site, 102)
+    together = {"type": "resource-affinity", "affinity": "positive", "resources": "vm:101,vm:102"}
+    site.call("POST", "/cluster/ha/rules", rule="pair", **together)
+    assert "VM 101 web cannot migrate to pve3" in migrate(site, 102)["msg"] and site.writes == []
+
+
+def test_end_of_a_maintenance_returns_no_guest_to_its_newer_data(site):
+    site.add_vm(101, "web", "tank", node="pve1")
+    site.replicate("101-0", "pve2")
+    manage(site, 101, "pve1,pve2")
+    assert drain(site).get("msg") is None
+    with losses.editing(site.machine, site.record()) as state:
+        state.guests["101"] = losses.Affected("pve1", outdated=["pve1"], jobs=["101-0"])
+    assert "pve_recover_node=pve1" in drain(site, state="absent")["msg"]
+    site.rounds(6)
+    assert site.node_of(101) == "pve2"
+
+
+def test_no_new_ha_setting_leads_the_guest_back(site):
+    recover_and_boot(site)
+    assert COMMAND in site.refusal(HaResource, {"sid": "vm:101"})
+    manage(site, 101)
+    rule = {"rule": "home", "type": "node-affinity", "resources": ["vm:101"]}
+    assert COMMAND in site.refusal(HaRule, {**rule, "nodes": ["pve3"]})
+    assert site.apply(HaRule, {**rule, "nodes": ["pve1"]})
+
+
+def test_guest_that_left_for_a_shutdown_waits_until_its_node_is_ready(site):
+    site.add_vm(101, "web", "nas")
+    manage(site, 101)
+    maintenance.ask("enable", "pve3")
+    site.rounds(8)
+    site.kill("pve3", 600)
+    maintenance.ask("disable", "pve3")
+    site.recover(state="rejoining")
+    site.set_offline()
+    site.rounds(8)
+    assert site.node_of(101) != "pve3"
+    site.recover()
+    site.rounds(8)
+    assert site.node_of(101) == "pve3" and "failback" not in resource(site, 101)
+
+
+@pytest.mark.parametrize("is_managed", [False, True])
+def test_old_cloud_init_drive_makes_way_for_a_migration(site, is_managed):
+    site.add_vm(101, "web", "nas", ide2="local:cloudinit")
+    site.add_vm(102, "bound", "nas", ide2="local:cloudinit", start=False)
+    if is_managed:
+        manage(site, 101)
+        fail_over(site)
+    site.kill("pve3")
+    site.recover(exclude=["102"])
+    site.set_offline()
+    assert site.recover()["kept"] == {}
+    assert [volume.partition("/")[2][:6] for volume in site.volumes("pve3", "local")] == ["vm-102"]
+    assert not site.recover()["changed"]
