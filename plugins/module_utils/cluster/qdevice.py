@@ -7,14 +7,13 @@
 from __future__ import annotations
 
 import ipaddress
-import re
 from typing import TYPE_CHECKING, Any
 
 from ..core.errors import InputError, ProxmoxError
 from ..core.wait import Deadline
 from ..node.commands import QUORUMTOOL, Command, flag
 from ..node.machine import Machine, require_root
-from .corosync import same_address
+from .corosync import parse_qdevice_states, same_address
 from .membership import await_quorum, corosync_status
 
 if TYPE_CHECKING:
@@ -30,8 +29,6 @@ REQUIRED_IF = [("state", "present", ["address"])]
 SETUP = Command(("pvecm", "qdevice", "setup"), ("address",), {"force": flag("--force")})
 # 5: a node never had the device's service, as after a join
 REMOVE = Command(("pvecm", "qdevice", "remove"), ok=(0, 5))
-# In the column Qdevice of a node that joined later
-_UNREGISTERED = re.compile(r"^ *\S+ +\d+ +NR ", re.MULTILINE)
 
 
 def converge(module: Options) -> dict[str, Any]:
@@ -47,12 +44,16 @@ def converge(module: Options) -> dict[str, Any]:
         # in check mode, an earlier task would create it
         return {"changed": bool(wanted), "qdevice": wanted}
     present = local.conf.qdevice
-    complete = present is None or not _UNREGISTERED.search(machine.cli.run(QUORUMTOOL).stdout)
+    complete = present is None or _is_registered(machine)
     same = complete and (present == wanted or bool(present and wanted and same_address(present, wanted)))
     if not same:
         offline = sorted(name for name in local.conf.nodes if not (one := local.members.get(name)) or not one.online)
         if offline:
-            raise InputError(f"All nodes must be online to change the QDevice, but {', '.join(offline)} is not.")
+            problem = f"All nodes must be online to change the QDevice, but {', '.join(offline)} is not."
+            if not module.check_mode:
+                raise InputError(problem)
+            # an earlier task may bring it back
+            module.warn(problem)
     if not (same or module.check_mode):
         if present:
             remove(machine, params["timeout"])
@@ -65,6 +66,12 @@ def converge(module: Options) -> dict[str, Any]:
         "qdevice": wanted,
         "diff": {"before": {"qdevice": present}, "after": {"qdevice": wanted}},
     }
+
+
+def _is_registered(machine: Machine) -> bool:
+    """A node that has joined later is not. If no node is, corosync shows no states at all."""
+    states = parse_qdevice_states(machine.cli.run(QUORUMTOOL).stdout).values()
+    return bool(states) and "NR" not in states
 
 
 def _require_ip(address: str) -> None:

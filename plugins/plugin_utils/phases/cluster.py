@@ -12,7 +12,7 @@ from ...module_utils.core.effects import Change
 from ..cluster.plan import ClusterPlan, plan_cluster
 from . import gate, members, rejoining
 from .context import READ, Host, cached
-from .model import Call, Phase, Problem, Unknown, Work
+from .model import Call, Note, Phase, Problem, Unknown, Work
 
 PHASE = Phase("cluster")
 _GATHER = {"gather": ["host", "cluster"]}
@@ -47,7 +47,13 @@ def seed(host: Host) -> str:
 
 @PHASE.decision
 def joiners(host: Host) -> list[str]:
-    return list(_plan(host).joiners)
+    """Nodes that are taken back come first, because their votes count already."""
+    return sorted(_plan(host).joiners, key=lambda name: not rejoining.is_rejoining(host.run.host(name)))
+
+
+def _has_new_nodes_only(host: Host) -> bool:
+    """Proxmox VE only removes a QDevice while all nodes are online (PVE/CLI/pvecm.pm), and a node that is taken back is not."""
+    return bool(joiners(host)) and not any(rejoining.is_rejoining(host.run.host(name)) for name in joiners(host))
 
 
 @PHASE.step("node_info", reads=True)
@@ -147,16 +153,23 @@ def unlock(host: Host) -> Work:
 @PHASE.step("cluster_qdevice", reads=True)
 def qdevice_survey(host: Host) -> Work:
     """In check mode."""
-    if joiners(host):
+    if _has_new_nodes_only(host):
         yield Call({"state": "absent"})
 
 
 @PHASE.step("cluster_qdevice", once=True)
 def qdevice(host: Host) -> Work:
     """It would not count the votes of the new nodes. The phase qdevice sets it up again, also for a node that is back."""
-    if all(rejoining.is_rejoining(host.run.host(name)) for name in joiners(host)):
+    if not joiners(host):
         return
     known = host.run.host(seed(host)).node["cluster"]["qdevice"]
+    if not _has_new_nodes_only(host):
+        if known and "pve_cluster_qdevice" not in host.values:
+            yield Note(
+                f"The QDevice will not vote for {', '.join(joiners(host))}. Set pve_cluster_qdevice to its host, and run"
+                f" site.yml. Or run 'pvecm qdevice remove' and 'pvecm qdevice setup {known['address']}' after the join."
+            )
+        return
     if not (known if host.run.planning else host.answer("cluster.qdevice_survey").get("differs")):
         return
     if "pve_cluster_qdevice" in host.values:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import base64
 
 from ...module_utils.core.effects import DESTROYS, Change
-from . import cluster
+from . import cluster, members
 from .context import Data, Host
 from .model import Call, Phase, Work
 
@@ -67,17 +67,26 @@ def trust(host: Host) -> Work:
     yield Call({"path": "/root/.ssh/known_hosts", "name": address, "key": " ".join([address, *key])}, ())
 
 
+def _has_unregistered_node(host: Host) -> bool:
+    """Such as one that has got a new boot disk."""
+    for name in host.run.nodes:
+        device = host.run.host(name).node.get("cluster", {}).get("qdevice")
+        if device and device["state"] == "NR":
+            return True
+    return False
+
+
 @PHASE.step("cluster_qdevice", once=True, leaf=True)
 def vote(host: Host) -> Work:
-    if not server(host):
+    # Proxmox VE only changes it while all nodes are online
+    if not server(host) or set(members.list_absent(host)) & set(host.run.nodes):
         return
     planning, address = host.run.planning, host.values["pve_cluster_qdevice_address"]
     found = host.node["cluster"]["qdevice"] if planning else None
     if needed(host):
         # a join removes it first
-        if not (
-            found and found["state"].startswith("A,V") and found["address"] == address and not cluster.joiners(host)
-        ):
+        votes_here = found and found["state"].startswith("A,V") and found["address"] == address
+        if not votes_here or cluster.joiners(host) or _has_unregistered_node(host):
             yield Call({"address": address}, [Change("set up", "the QDevice", new={"address": address})])
     elif not planning or (found and not cluster.joiners(host)):
         yield Call({"state": "absent"}, [Change("remove", "the QDevice", (DESTROYS,))])

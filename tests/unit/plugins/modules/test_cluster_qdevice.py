@@ -61,6 +61,18 @@ def test_a_node_that_joined_later(world: World, monkeypatch: Any) -> None:
     assert converge(monkeypatch, world, unregistered, address=ADDRESS, _ansible_check_mode=True)["changed"]
 
 
+def test_a_qdevice_that_no_node_has_registered(world: World, monkeypatch: Any) -> None:
+    configure(world)
+    plain = Call(TOOL, stdout="Quorate: Yes\n         1          1 pve1\n         2          1 pve2 (local)\n")
+    assert converge(monkeypatch, world, plain, address=ADDRESS, _ansible_check_mode=True)["changed"]
+
+
+def test_check_mode_only_warns_of_an_offline_node(world: World, monkeypatch: Any) -> None:
+    world.write("etc/pve/corosync.conf", conf(3, 1, 2, 3))
+    result = converge(monkeypatch, world, address=ADDRESS, _ansible_check_mode=True)
+    assert result["changed"] and "pve3 is not" in result["warnings"][0]
+
+
 def test_offline_node_is_refused(world: World, monkeypatch: Any) -> None:
     world.write("etc/pve/corosync.conf", conf(3, 1, 2, 3))
     assert (

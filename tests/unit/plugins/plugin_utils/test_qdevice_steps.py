@@ -1,0 +1,47 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A QDevice stays while a node is taken back, and is set up again afterwards."""
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import qdevice
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import POSTPONED, READ, SEEN
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_members import alone, node, run
+
+ADDRESS = "192.0.2.20"
+MANAGED = {"pve_cluster_qdevice": "pbs1", "pve_cluster_qdevice_address": ADDRESS}
+TAKEN_BACK = {"__pve_recover_situation": {"rejoining": ["pve3"]}}
+
+
+def served(number, state="A,V,NMW"):
+    return node(number, qdevice={"address": ADDRESS, "state": state, "votes": 1})
+
+
+def joining(second, **variables):
+    return run({"pve1": served(1), "pve2": second, "pve3": alone(3)}, variable=READ, pve_cluster_links=[], **variables)
+
+
+@pytest.mark.parametrize("second", [served(2), alone(2)], ids=["alone", "beside a new node"])
+def test_the_qdevice_is_left_alone_until_the_node_is_back(second):
+    current = joining(second, **MANAGED, **TAKEN_BACK)
+    assert task(current, "cluster.qdevice_survey").calls == task(current, "cluster.qdevice").calls == []
+    assert decided(current, "cluster.joiners")[0] == "pve3"
+
+
+def test_the_qdevice_is_looked_for_before_a_new_node_joins():
+    assert task(joining(served(2), **MANAGED), "cluster.qdevice_survey").calls
+
+
+def test_a_qdevice_outside_of_the_inventory_is_named():
+    (note,) = task(joining(served(2), **TAKEN_BACK), "cluster.qdevice").notes
+    assert "pve3" in note and f"pvecm qdevice setup {ADDRESS}" in note
+
+
+@pytest.mark.parametrize(("state", "postponed", "calls"), [("A,V,NMW", [], 0), ("NR", [], 1), ("NR", ["pve3"], 0)])
+def test_the_plan_sets_the_qdevice_up_for_any_node_that_lacks_it(state, postponed, calls):
+    variables = {"pve_cluster_members": ["pve1", "pve2"], "pve_cluster_links": [], POSTPONED: {"hosts": postponed}}
+    planning = run({"pve1": served(1), "pve2": served(2, state)}, variable=SEEN, **MANAGED, **variables)
+    planning.planning = True
+    assert len(list(qdevice.vote(planning.own))) == calls
