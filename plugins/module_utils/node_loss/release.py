@@ -49,6 +49,8 @@ class Release:
         """No copy is outdated before the guest has all its volumes again."""
         if guest and not self._view.is_online(guest.node):
             return
+        if guest and guest.node in affected.outdated:
+            self._note_failover(guest, affected)
         for node in list(affected.outdated):
             if guest is None or node not in self._scene.members or self._set_aside(guest, node):
                 with self._ledger.editing():
@@ -63,6 +65,13 @@ class Release:
                 self._ledger.make(change, partial(runs.resume, self._api, [job_id]))
             with self._ledger.editing():
                 affected.jobs.remove(job_id)
+
+    def _note_failover(self, guest: Guest, affected: Affected) -> None:
+        """HA may have put the guest back on its old volumes. The node that it came from then has all that it wrote since."""
+        for job in self._scene.list_jobs_on(guest.node) if affected.jobs else ():
+            if job.id in affected.jobs and not job.synced:
+                with self._ledger.editing():
+                    affected.outdated = sorted({*affected.outdated, job.target})
 
     def _set_aside(self, guest: Guest, node: str) -> bool:
         """Return whether no job can touch the old volumes of a guest on a node any more."""

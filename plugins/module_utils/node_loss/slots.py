@@ -38,17 +38,22 @@ def match(own: Saved, saved: Saved) -> Match:
             by_slot[slot] = old_slot
     by_name = {slot: old_slot for slot, old_slot in by_slot.items() if old_slot not in moves.values()} | moves
     disputed = sorted(slot for slot in current if by_slot.get(slot) != by_name.get(slot))
+    rank_by_slot = _rank([(current[slot], held[by_slot[slot]]) for slot in disputed if slot in by_slot])
+    rank_by_name = _rank([(current[slot], held[by_name[slot]]) for slot in disputed if slot in by_name])
+    if rank_by_name > rank_by_slot:
+        return Match(by_name)
+    if rank_by_name < rank_by_slot:
+        return Match(by_slot)
+    return Match(by_slot, disputed)
 
-    def rank(slots: Mapping[str, str]) -> tuple[bool, int]:
-        """Return whether no disk has shrunk, and the number of disks if all of them look as they did."""
-        pairs = [(current[slot], held[slots[slot]]) for slot in disputed if slot in slots]
-        is_possible = all(now.size >= then.size for now, then in pairs)
-        is_exact = all((now.size, now.path) == (then.size, then.path) for now, then in pairs)
-        return is_possible, len(pairs) if is_exact else 0
 
-    if rank(by_name) == rank(by_slot):
-        return Match(by_slot, disputed)
-    return Match(max(by_slot, by_name, key=rank))
+def _rank(pairs: list[tuple[Volume, Volume]]) -> tuple[bool, int]:
+    """Return whether no disk has shrunk since the backup, and the number of disks if all of them look as they did."""
+    if any(now.size < then.size for now, then in pairs):
+        return False, 0
+    if any((now.size, now.path) != (then.size, then.path) for now, then in pairs):
+        return True, 0
+    return True, len(pairs)
 
 
 def _list_moves_by_name(current: Mapping[str, Volume], held: Mapping[str, Volume]) -> dict[str, str]:

@@ -159,3 +159,21 @@ def test_old_cloud_init_drive_makes_way_for_a_migration(site, is_managed):
     assert site.recover()["kept"] == {}
     assert [volume.partition("/")[2][:6] for volume in site.volumes("pve3", "local")] == ["vm-102"]
     assert not site.recover()["changed"]
+
+
+def test_failover_back_to_the_old_volume_keeps_the_data_written_since(site):
+    site.add_vm(101, "web", "tank")
+    site.replicate("101-0", "pve2")
+    manage(site, 101, "pve3:2,pve2:1")
+    fail_over(site)
+    site.schedule()
+    site.recover()
+    site.set_offline()
+    site.rounds(2)
+    site.schedule()
+    site.kill("pve2", 600)
+    site.rounds(8)
+    site.set_offline()
+    site.schedule()
+    assert site.node_of(101) == "pve3"
+    assert list(site.recover()["kept"]) == ["pve2"] and "disable" not in site.job("101-0")
