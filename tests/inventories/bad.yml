@@ -1187,19 +1187,40 @@
   set: {pve.pve_ceph_pools: [{name: vms, size: 4}]}
   errors:
     - >-
-      pve1, pve2, pve3: pve_ceph_pools[vms].size: 4 copies need 4 hosts with OSDs, found 3
+      pve1, pve2, pve3: pve_ceph_pools[vms].size: 4 copies need 4 hosts with OSDs, found 3.
+      While a lost node awaits its replacement, add PG_DEGRADED and TOO_FEW_OSDS to pve_ceph_health_accept
 - name: the default number of copies on two hosts
   set: {pve3.pve_ceph_osds: [], pve.pve_ceph_pools: [{name: vms}, {name: small, size: 2}]}
   errors:
     - >-
-      pve1, pve2, pve3: pve_ceph_pools[vms].size: 3 copies (the default) need 3 hosts with OSDs, found 2
+      pve1, pve2, pve3: pve_ceph_pools[vms].size: 3 copies (the default) need 3 hosts with OSDs, found 2.
+      While a lost node awaits its replacement, add PG_DEGRADED and TOO_FEW_OSDS to pve_ceph_health_accept
+- name: pools that wait for the replacement of a lost node
+  set:
+    pve3.pve_ceph_osds: []
+    pve.pve_ceph_health_accept: [PG_DEGRADED]
+    pve.pve_ceph_pools: [{name: vms}, {name: strict, min_size: 3}, {name: bulk, erasure_coding: {k: 3, m: 1}}]
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_ceph_pools[strict].min_size: 3 would block all I/O, because the number of hosts with OSDs is 2.
+      Lower it until OSDs are added
+    - >-
+      pve1, pve2, pve3: pve_ceph_pools[bulk].erasure_coding: k=3 and m=1 need 4 hosts with OSDs, found 2
+  warnings:
+    - >-
+      pve1, pve2, pve3: pve_ceph_pools[vms].size: 3 copies (the default) need 3 hosts with OSDs, found 2. The pool stays degraded
+      until OSDs are added
+    - >-
+      pve1, pve2, pve3: pve_ceph_pools[strict].size: 3 copies (the default) need 3 hosts with OSDs, found 2. The pool stays
+      degraded until OSDs are added
 - name: more copies than disks
   set:
     pve.pve_ceph_crush_rules: [{name: any, type: replicated, failure_domain: osd}]
     pve.pve_ceph_pools: [{name: vms, size: 6, crush_rule: any}, {name: all, size: 7, crush_rule: any}]
   errors:
     - >-
-      pve1, pve2, pve3: pve_ceph_pools[all].size: 7 copies need 7 OSDs, found 6
+      pve1, pve2, pve3: pve_ceph_pools[all].size: 7 copies need 7 OSDs, found 6.
+      While a lost node awaits its replacement, add PG_DEGRADED and TOO_FEW_OSDS to pve_ceph_health_accept
 - name: more parts than hosts
   set: {pve.pve_ceph_pools: [{name: bulk, erasure_coding: {k: 4, m: 2}}]}
   errors:
@@ -1219,7 +1240,8 @@
       - {name: bulk, erasure_coding: {k: 1, n: 2}}
   errors:
     - >-
-      pve1, pve2, pve3: pve_ceph_pools[vms].size: 8 copies need 8 hosts with OSDs, found 3
+      pve1, pve2, pve3: pve_ceph_pools[vms].size: 8 copies need 8 hosts with OSDs, found 3.
+      While a lost node awaits its replacement, add PG_DEGRADED and TOO_FEW_OSDS to pve_ceph_health_accept
     - >-
       pve1, pve2, pve3: pve_ceph_pools[vms].min_size: 9 is more than the pool's size of 8
     - >-
@@ -1239,7 +1261,8 @@
       - {name: flat, erasure_coding: 'k=4,m=2,failure-domain=osd'}
   errors:
     - >-
-      pve1, pve2, pve3: pve_ceph_pools[bulk].erasure_coding: k=3 and m=1 need 4 hosts with OSDs, found 3
+      pve1, pve2, pve3: pve_ceph_pools[bulk].erasure_coding: k=3 and m=1 need 4 hosts with OSDs, found 3.
+      While a lost node awaits its replacement, add PG_DEGRADED and TOO_FEW_OSDS to pve_ceph_health_accept
 - name: a pool twice
   set: {pve.pve_ceph_pools: [{name: vms}, {name: vms, size: 2}]}
   errors:

@@ -17,6 +17,7 @@ from typing import Any
 
 from ..api.connection import Api
 from ..ceph import conf as ceph_conf
+from ..ceph import redundancy
 from ..ceph.connection import Ceph
 from ..ceph.daemon_states import addresses_of
 from ..ceph.info import settled_health
@@ -64,6 +65,19 @@ def has_key(machine: Machine, node: str) -> bool:
 def revoke_key(machine: Machine, node: str) -> None:
     """Root's SSH key of a node opens all others, and a join only adds the new one (PVE/Cluster/Setup.pm)."""
     _remove_lines(machine, _KEYS, rf" root@{re.escape(node)}$")
+
+
+def _list_unused_addresses(ceph: Ceph, sections: ceph_conf.Sections) -> list[str]:
+    """Return those in mon_host that no monitor has. Proxmox refuses them for a new one (PVE/API2/Ceph/MON.pm).
+
+    The section of a monitor only has the first of its addresses.
+    """
+    used = {address for monitor in ceph.command("mon dump")["mons"] for address in addresses_of(monitor)}
+    for name, section in sections.items():
+        if name.startswith("mon."):
+            used.update(ceph_conf.addresses(section.get("public_addr") or section.get("mon_addr") or ""))
+    known = ceph_conf.addresses(sections["global"].get("mon_host", ""))
+    return [address for address in known if address not in used]
 
 
 class Removal:
@@ -181,13 +195,22 @@ class Removal:
             yield Finding("ceph", f"{listed(running)} of {self.node} is running", "Is the node really off?")
         # placement groups that have just lost the node first have to agree on the rest of their copies
         settled_health(self.ceph, Deadline(60))
-        if problem := inactive(self.ceph.command("status")):
-            hint = f"Start {self.node} again, or repair the other OSDs first. If a whole copy is left, lower min_size"
-            yield Finding("ceph", f"data would be lost: {problem}", hint)
+        yield from self._of_pools(self.ceph, self.daemons)
         quorum = self.ceph.command("quorum_status")
         rest = [one["name"] for one in quorum["monmap"]["mons"] if one["name"] != self.node]
         if self.daemons.monitor and 2 * len(set(quorum["quorum_names"]) & set(rest)) <= len(rest):
             yield Finding("ceph", f"without {self.node}, the monitors have no quorum", "Add or repair monitors first")
+
+    def _of_pools(self, ceph: Ceph, daemons: Daemons) -> Iterator[Finding]:
+        others = [Daemons(ceph, node) for node in self.others if node != self.node]
+        short = redundancy.list_short_pools(ceph, [osd for one in (daemons, *others) for osd in one.osds])
+        if problem := inactive(ceph.command("status")):
+            nodes = listed(self.others or [self.node])
+            hint = f"Start {nodes} again, or repair the other OSDs first. {redundancy.advise_on_inactive(short)}"
+            yield Finding("ceph", f"data would be lost: {problem}", hint)
+        if short and daemons.osds:
+            hint = "Ceph stays degraded until then"
+            yield Finding("ceph", redundancy.describe_shortage(short), hint, warning=True)
 
     # -- the removal, which can be interrupted after each step
 
@@ -229,10 +252,13 @@ class Removal:
             ceph.command("auth rm", entity=f"{kind}.{self.node}")
 
         def change(sections: ceph_conf.Sections) -> None:
+            # by a recovery without quorum, or by an interrupted run
+            has_left_map = f"mon.{self.node}" in sections and not daemons.monitor
             for kind in ("mon", "mgr", "mds"):
                 sections.pop(f"{kind}.{self.node}", None)
+            gone = _list_unused_addresses(ceph, sections) if has_left_map else addresses
             common = sections.get("global", {})
-            common["mon_host"] = ceph_conf.without(common.get("mon_host", ""), addresses)
+            common["mon_host"] = ceph_conf.without(common.get("mon_host", ""), gone)
 
         ceph_conf.edit(self.machine.root, change)
 

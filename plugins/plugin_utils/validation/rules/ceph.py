@@ -53,6 +53,9 @@ _MIN_SIZE = 2
 _CRUSH_RULE = "replicated_rule"
 # A health check of Ceph
 _NO_STANDBY = "MDS_INSUFFICIENT_STANDBY"
+# Those of pools that have fewer hosts or OSDs than copies
+DEGRADED = ("PG_DEGRADED", "TOO_FEW_OSDS")
+WAIVER = f"While a lost node awaits its replacement, add {' and '.join(DEGRADED)} to pve_ceph_health_accept"
 
 
 def mons(inventory: Inventory) -> Iterator[Finding]:
@@ -214,7 +217,7 @@ def pools(inventory: Inventory) -> Iterator[Finding]:
     for host in inventory if homes["host"] else ():
         for place, pool in _named(host, POOLS):
             if pool.get("erasure_coding"):
-                yield from _coded(place.inside("erasure_coding"), pool["erasure_coding"], homes)
+                yield from _coded(place, pool, host, homes)
             else:
                 yield from _replicated(place, pool, host, homes)
 
@@ -225,9 +228,18 @@ def _named(host: Host, variable: str) -> Iterator[tuple[Place, Mapping[str, Any]
             yield Place(host.name, f"{variable}[{item['name']}]"), item
 
 
-def _coded(place: Place, given: Any, homes: Mapping[str, int]) -> Iterator[Finding]:
+def _too_few(place: Place, problem: str, host: Host, *, is_usable: bool) -> Finding:
+    """C(is_usable): the pool serves its data all the same."""
+    if not is_usable:
+        return place.finding(problem)
+    if DEGRADED[0] in host.get("pve_ceph_health_accept", ()):
+        return place.finding(problem, "The pool stays degraded until OSDs are added", warning=True)
+    return place.finding(problem, WAIVER)
+
+
+def _coded(place: Place, pool: Mapping[str, Any], host: Host, homes: Mapping[str, int]) -> Iterator[Finding]:
     try:
-        coding = CODING.read(given) or {}
+        coding = CODING.read(pool["erasure_coding"]) or {}
     except ValueError:  # reported by the table of pools
         return
     k, m = coding.get("k"), coding.get("m")
@@ -236,7 +248,9 @@ def _coded(place: Place, given: Any, homes: Mapping[str, int]) -> Iterator[Findi
     if coding.get("profile") or k is None or m is None or domain not in homes:
         return
     if k + m > homes[domain]:
-        yield place.finding(f"k={k} and m={m} need {k + m} {_HOMES[domain]}, found {homes[domain]}")
+        problem = f"k={k} and m={m} need {k + m} {_HOMES[domain]}, found {homes[domain]}"
+        yield _too_few(place.inside("erasure_coding"), problem, host, is_usable=k <= homes[domain])
+        yield from _blocking_minimum(place, pool, homes[domain], _HOMES[domain])
 
 
 def _replicated(place: Place, pool: Mapping[str, Any], host: Host, homes: Mapping[str, int]) -> Iterator[Finding]:
@@ -248,7 +262,17 @@ def _replicated(place: Place, pool: Mapping[str, Any], host: Host, homes: Mappin
         yield place.inside("size").finding("with one copy, the loss of any disk destroys data", "Use 3", warning=True)
     if domain in homes and size > homes[domain]:
         copies = f"{size} copies{'' if 'size' in pool else ' (the default)'}"
-        yield place.inside("size").finding(f"{copies} need {size} {_HOMES[domain]}, found {homes[domain]}")
+        problem = f"{copies} need {size} {_HOMES[domain]}, found {homes[domain]}"
+        yield _too_few(place.inside("size"), problem, host, is_usable=True)
+        yield from _blocking_minimum(place, pool, homes[domain], _HOMES[domain])
+
+
+def _blocking_minimum(place: Place, pool: Mapping[str, Any], count: int, noun: str) -> Iterator[Finding]:
+    """Only a pool's own min_size is applied to an existing pool."""
+    least = pool.get("min_size")
+    if isinstance(least, int) and count < least <= pool.get("size", least):
+        problem = f"{least} would block all I/O, because the number of {noun} is {count}"
+        yield place.inside("min_size").finding(problem, "Lower it until OSDs are added")
 
 
 def pool_sizes(inventory: Inventory) -> Iterator[Finding]:

@@ -204,6 +204,54 @@ def test_daemons_that_ceph_still_uses_are_kept(api, up, quorum, problem):
     assert api.writes == []
 
 
+def with_pools(state: str) -> FakeCeph:
+    """One OSD on each of pve1 and pve3. The monitor of pve3 has left the map."""
+    hosts = [{"type": "host", "name": f"pve{number}", "children": [number]} for number in (1, 3)]
+    pools = [
+        {"pool_name": "vms", "type": 1, "size": 3, "min_size": 2, "crush_rule": 0},
+        {"pool_name": "lab", "type": 1, "size": 2, "min_size": 1, "crush_rule": 1},
+        {"pool_name": "bulk", "type": 3, "size": 3, "min_size": 2, "crush_rule": 0, "erasure_code_profile": "ec"},
+    ]
+    rules = [
+        {"rule_id": number, "steps": [{"op": "take"}, {"op": "chooseleaf_firstn", "type": domain}]}
+        for number, domain in enumerate(["host", "osd"])
+    ]
+    mons = [{"name": "pve1", "public_addr": "192.0.2.1:6789/0"}]
+    answers = {
+        "osd tree": {"nodes": hosts},
+        "osd metadata": [],
+        "mon dump": {"mons": mons},
+        "osd dump": {"osds": [{"osd": 3, "up": 0}], "pools": pools},
+        "osd crush rule dump": rules,
+        "osd erasure-code-profile get name=ec": {"k": "2"},
+        "health detail=detail": {"status": "HEALTH_WARN", "checks": {}},
+        "status": {"pgmap": {"num_pgs": 9, "pgs_by_state": [{"state_name": state, "count": 9}]}},
+        "quorum_status": {"quorum_names": ["pve1"], "monmap": {"mons": mons}},
+        "osd purge-actual id=3 yes_i_really_mean_it=true": None,
+        "osd crush rm name=pve3": None,
+    }
+    return FakeCeph(answers | {f"auth rm entity={kind}.pve3": None for kind in ("mgr", "mds", "client.rgw")})
+
+
+def test_preview_names_the_pools_that_stay_degraded(api: StandIn) -> None:
+    (warning,) = run(api, with_pools("active+undersized"), recover=[130], ceph=True, check=True)["warnings"]
+    assert "the pools vms, bulk cannot regain their copies until 3 nodes have OSDs" in warning
+
+
+def test_refusal_names_the_blocked_pools_and_the_command(api: StandIn) -> None:
+    refusal = run(api, with_pools("undersized+peered"), recover=[130], ceph=True)["msg"]
+    assert "run: ceph osd pool set vms min_size 1. The pool bulk needs the OSDs of 2 nodes" in refusal
+
+
+def test_mon_host_loses_a_monitor_that_has_left_the_map(api: StandIn) -> None:
+    """That of pve2 goes with its own node."""
+    other = "[mon.pve2]\n\tpublic_addr = 192.0.2.2\n\n"
+    common = "[global]\n\tfsid = a\n\tmon_host = 192.0.2.1 192.0.2.2{}\n\n"
+    api.write("ceph.conf", common.format(" 192.0.2.3 2001:db8::3") + other + "[mon.pve3]\n\tpublic_addr = 192.0.2.3\n")
+    assert run(api, with_pools("active+undersized"), recover=[130], ceph=True)["changed"]
+    assert api.read("ceph.conf") == common.format("") + other
+
+
 def test_node_does_not_remove_itself(api):
     assert "a node cannot remove itself" in run(api, name="pve1")["msg"]
     assert api.writes == []
