@@ -20,14 +20,13 @@ from ..ceph import conf as ceph_conf
 from ..ceph import redundancy
 from ..ceph.connection import Ceph
 from ..ceph.daemon_states import addresses_of
-from ..ceph.info import settled_health
 from ..ceph.sparing import Daemons
 from ..ceph.verdicts import inactive
 from ..cluster.membership import Membership, await_quorum, corosync_status
 from ..core import identifiers, wording
 from ..core.changes import judge
 from ..core.effects import Declared
-from ..core.errors import InputError, ProxmoxError
+from ..core.errors import InputError, ProxmoxError, Timeout
 from ..core.findings import Finding, listed
 from ..core.history import recording
 from ..core.lost_node import advice
@@ -49,6 +48,7 @@ ARGUMENTS: dict[str, Any] = {
     "ceph": {"type": "bool", "default": False},
 }
 _KEYS, _HOSTS = "/etc/pve/priv/authorized_keys", "/etc/pve/priv/known_hosts"
+_PASSING = re.compile("peering|activating")
 
 
 def _remove_lines(machine: Machine, path: str, pattern: str) -> None:
@@ -65,6 +65,18 @@ def has_key(machine: Machine, node: str) -> bool:
 def revoke_key(machine: Machine, node: str) -> None:
     """Root's SSH key of a node opens all others, and a join only adds the new one (PVE/Cluster/Setup.pm)."""
     _remove_lines(machine, _KEYS, rf" root@{re.escape(node)}$")
+
+
+def _read_inactive(ceph: Ceph) -> str | None:
+    """Placement groups that have just lost a node, or its purged OSDs, first have to agree on the rest of their copies."""
+
+    def settled() -> tuple[bool, str | None]:
+        states = inactive(ceph.command("status"))
+        return not (states and _PASSING.search(states)), states
+
+    with contextlib.suppress(Timeout):
+        Deadline(60).until("the placement groups to peer", settled, interval=1)
+    return inactive(ceph.command("status"))
 
 
 def _list_unused_addresses(ceph: Ceph, sections: ceph_conf.Sections) -> list[str]:
@@ -193,8 +205,6 @@ class Removal:
         up = {int(one["osd"]) for one in self.ceph.command("osd dump")["osds"] if one["up"]}
         if running := [f"osd.{number}" for number in self.daemons.osds if number in up]:
             yield Finding("ceph", f"{listed(running)} of {self.node} is running", "Is the node really off?")
-        # placement groups that have just lost the node first have to agree on the rest of their copies
-        settled_health(self.ceph, Deadline(60))
         yield from self._of_pools(self.ceph, self.daemons)
         quorum = self.ceph.command("quorum_status")
         rest = [one["name"] for one in quorum["monmap"]["mons"] if one["name"] != self.node]
@@ -204,7 +214,7 @@ class Removal:
     def _of_pools(self, ceph: Ceph, daemons: Daemons) -> Iterator[Finding]:
         others = [Daemons(ceph, node) for node in self.others if node != self.node]
         short = redundancy.list_short_pools(ceph, [osd for one in (daemons, *others) for osd in one.osds])
-        if problem := inactive(ceph.command("status")):
+        if problem := _read_inactive(ceph):
             nodes = listed(self.others or [self.node])
             hint = f"Start {nodes} again, or repair the other OSDs first. {redundancy.advise_on_inactive(short)}"
             yield Finding("ceph", f"data would be lost: {problem}", hint)

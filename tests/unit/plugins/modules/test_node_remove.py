@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import time
@@ -19,7 +20,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_remove import NodeRemove
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph, Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import conf
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
@@ -241,6 +242,15 @@ def test_preview_names_the_pools_that_stay_degraded(api: StandIn) -> None:
 def test_refusal_names_the_blocked_pools_and_the_command(api: StandIn) -> None:
     refusal = run(api, with_pools("undersized+peered"), recover=[130], ceph=True)["msg"]
     assert "run: ceph osd pool set vms min_size 1. The pool bulk needs the OSDs of 2 nodes" in refusal
+
+
+def test_placement_groups_that_are_peering_are_awaited(api: StandIn, monkeypatch: Any) -> None:
+    """As after the removal of another node. Ceph's health only shows them after a minute."""
+    monkeypatch.setattr(removal, "Deadline", functools.partial(removal.Deadline, sleep=lambda _seconds: None))
+    fake = with_pools("remapped+peering")
+    active = with_pools("active+undersized").answers["status"]
+    fake.answers["status"] = Then(fake.answers["status"], active, active)
+    assert not run(api, fake, recover=[130], ceph=True, check=True)["failed"]
 
 
 def test_mon_host_loses_a_monitor_that_has_left_the_map(api: StandIn) -> None:
