@@ -8,8 +8,8 @@ minor_changes:
 bugfixes:
   - >-
     **Data loss.** Migrations, drains and ``upgrade.yml`` ran the replication jobs that a recovery had paused, and overwrote the
-    newer volumes on the returned node. They now refuse that node until ``recover.yml`` has run again, and so do new HA resources
-    and rules.
+    newer volumes on the returned node. They now refuse that node until ``recover.yml`` has run again, and so do reboots, starts
+    and settings that could make HA move a guest there.
   - >-
     **Data loss.** After a failed restore, the clean-up could delete a guest's surviving disk if its storage was inactive for a
     moment. A recovery also names a shared volume that is missing, instead of silently restoring it.

@@ -24,7 +24,7 @@ from ..core.errors import InputError, Timeout
 from ..core.findings import Finding, listed
 from ..core.options import Options
 from ..core.wait import Deadline
-from ..lease import lock
+from ..lease import held_guests, lock
 from ..lease.away import in_maintenance
 from ..lease.identity import Run
 from ..lease.record import Disruption, Record, State
@@ -177,6 +177,7 @@ class Gate:
         votes()
         if kind == "reboot":
             ceph_record.require_finished(self.machine)
+            judge(self.module, held_guests.check_reboot(self.api, self.machine))
             checks.patiently(self.module, lambda deadline: checks.until_idle(self.api, self.node, deadline))
         if self.ceph:
             daemons = Daemons(self.ceph, self.node, self.module.warn)

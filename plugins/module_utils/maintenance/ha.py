@@ -103,6 +103,14 @@ class Ha:
     def node_rules(self) -> list[Rule]:
         return [rule for rule in self._rules() if rule.nodes]
 
+    def list_partners(self, sid: str) -> frozenset[str]:
+        """Return the guests that rules keep together with one."""
+        return self._partners.bundle(sid) - {sid}
+
+    @cached_property
+    def _partners(self) -> Forecast:
+        return Forecast(self._rules(), {}, ())
+
     def _rules(self) -> Iterator[Rule]:
         """The manager drops rules with errors."""
         for name, group in self.groups.items():

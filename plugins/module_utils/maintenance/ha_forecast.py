@@ -87,7 +87,7 @@ class Forecast:
         return found
 
     def _choice(self, sid: str, earlier: Mapping[str, Choice]) -> Choice:
-        nodes, reasons, bundle = set(self._online), [], self._bundle(sid)
+        nodes, reasons, bundle = set(self._online), [], self.bundle(sid)
         rules = [rule for rule in self._rules if rule.guests & bundle]
         for rule in (one for one in rules if one.nodes):
             nodes = rule.best(self._online)
@@ -96,7 +96,7 @@ class Forecast:
         # the manager does not fall back to a lower priority for these
         for rule in (one for one in rules if one.negative and not one.nodes):
             opponents = rule.guests - bundle
-            for other in sorted(opponents.union(*map(self._bundle, opponents if sid in rule.guests else ()))):
+            for other in sorted(opponents.union(*map(self.bundle, opponents if sid in rule.guests else ()))):
                 if taken := nodes.intersection(self._used.get(other, ())):
                     reasons.append(f"{rule.title} keeps it apart from {other} on {listed(sorted(taken))}")
                     nodes -= taken
@@ -109,7 +109,7 @@ class Forecast:
         load = Counter([*self._others, *(node for used in self._used.values() for node in used)])
         return Choice(sorted(nodes, key=lambda node: (load[node], node)), reasons)
 
-    def _bundle(self, sid: str) -> frozenset[str]:
+    def bundle(self, sid: str) -> frozenset[str]:
         """Guests that stay together share their other rules."""
         together = [rule.guests for rule in self._rules if not rule.nodes and not rule.negative]
         found = frozenset([sid])

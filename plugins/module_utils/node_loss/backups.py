@@ -54,10 +54,9 @@ def _list_closed_storages(catalog: Catalog, lost: Collection[str]) -> Iterator[t
         is_stranded = bool(nodes) and not catalog.nodes(name) and set(nodes) <= set(lost)
         if storage.is_shared and is_stranded:
             yield yesterday, f"The storage {name} may have a backup, but none of its nodes is online. Add another one"
-        elif storage.is_disabled and not is_stranded:
-            # many clusters disable the storage local, so it only counts against having no copy at all
-            moment = yesterday if storage.is_shared else 1
-            yield moment, f"The storage {name} may have a backup, but is disabled. Enable it"
+        # many clusters disable the storage local, which takes backups by default
+        elif storage.is_disabled and not is_stranded and name != "local":
+            yield yesterday, f"The storage {name} may have a backup, but is disabled. Enable it"
 
 
 def _find_renamed(catalog: Catalog, vmid: int, own: Saved) -> Backup | None:

@@ -63,13 +63,20 @@ def hold(scene: Scene, ledger: Ledger, guest: Guest, origin: str, only: str = ""
     """Before a guest leaves its volumes behind. Pause its jobs, or C(only) one, and keep it where it arrives."""
     jobs = [Job.of(row) for row in scene.api.get(runs.PATH) if str(row["guest"]) == guest.vmid]
     due = [job.id for job in jobs if job.enabled and not job.leaving and only in ("", job.id)]
+    # the replica on another node that is offline may be newer, too
+    out_of_reach = [job.target for job in jobs if not only and scene.view.is_offline(job.target)]
     with ledger.editing() as state:
         affected = state.guests.setdefault(guest.vmid, Affected(origin))
         affected.jobs = sorted({*affected.jobs, *due})
-        affected.outdated = sorted({*affected.outdated, origin})
+        affected.outdated = sorted({*affected.outdated, origin, *out_of_reach})
     for job_id in due:
         ledger.make(wording.item("pause", job_id, kind="replication job"), partial(runs.pause, scene.api, [job_id]))
-    pin(scene, ledger, guest, origin)
+    partners = scene.ha.list_partners(sid_of(guest)) if scene.ha_resource(guest) else ()
+    for node in dict.fromkeys([origin, *out_of_reach]):
+        pin(scene, ledger, guest, node)
+        for partner in scene.guests.values():
+            if sid_of(partner) in partners:
+                pin(scene, ledger, partner, node)
 
 
 def pin(scene: Scene, ledger: Ledger, guest: Guest, node: str) -> None:
@@ -93,7 +100,9 @@ def _list_pins(scene: Scene, ledger: Ledger, guest: Guest, node: str) -> Iterato
     resource, sid = scene.ha_resource(guest), sid_of(guest)
     if not resource:
         return
-    path, has_rule = f"{RESOURCES}/{sid}", any(sid in rule.guests for rule in scene.ha.node_rules)
+    path = f"{RESOURCES}/{sid}"
+    # a guest follows its partners, and shares their rules
+    has_rule = any(sid in rule.guests for rule in scene.ha.node_rules) or bool(scene.ha.list_partners(sid))
     # without any rule, the manager still returns a guest to the node that it has left for a maintenance or a shutdown
     returns = scene.ha_service(guest).get("maintenance_node") == node
     if group := scene.ha.groups.get(str(resource.get("group"))):

@@ -129,6 +129,11 @@ class Mover:
             elif rescue.node != guest.node:
                 with writing(guest.config_file):
                     self._machine.path(guest.config_file).rename(self._machine.path(_arrived(rescue).config_file))
+        if all(copy.kind == DISK for copy in rescue.sources.values()):
+            # HA had only stranded it, so the volumes on its node are current
+            with self._ledger.editing() as state:
+                affected = state.guests[guest.vmid]
+                affected.outdated = [node for node in affected.outdated if node != rescue.node]
 
     def _require_idle(self, guest: Guest) -> None:
         """Its node may have come back since the plan was made, and HA's last attempt may still be running."""
@@ -179,12 +184,18 @@ class Mover:
         self._parking.complete(vmid, entry)
 
     def _check_surviving_volumes(self, rescue: Rescue) -> list[str]:
-        """Return the volumes that the guest keeps. If one were missing, the backup's would silently take its name."""
+        """Return the volumes that outlast the restore. If a disk were missing, the backup's would silently take its name."""
         config = self._scene.settings(rescue.guest)
         disks = {slot: disk for slot, disk in config.disks.items() if slot in rescue.surviving_slots}
         if missing := Copies(self._scene).list_missing(rescue.guest, rescue.node, disks):
             raise ProxmoxError(f"{rescue.node} does not have {listed([disks[slot].volume for slot in missing])}")
-        return [config.disks_with_unused[slot].volume for slot in rescue.surviving_slots]
+        spared = [config.disks_with_unused[slot].volume for slot in rescue.surviving_slots]
+        whole = self._scene.view.read_config_file(rescue.guest)
+        for section in (whole.current, whole.pending, *whole.snapshots.values()):
+            for disk in (*section.disks_with_memory_state.values(), *section.unused_disks.values()):
+                if disk.holds_data and self._scene.view.get_storage(disk.storage).is_shared:
+                    spared.append(disk.volume)
+        return spared
 
     def _free_cloud_init_drive(self, job: Job) -> None:
         """The restore needs its fixed name. Proxmox writes that drive anew at each start (PVE/QemuServer/Cloudinit.pm)."""

@@ -150,6 +150,8 @@ class Offers:
         guest = self._guest
         if node != guest.node and (bound := list(homes.list_bound_slots(self._config))):
             yield f"{listed(bound)} would be another disk, directory or device. Remove that from {guest.config_file}"
+        if guest.kind is VM and 0 < self._view.nodes[node].memory < self._config.memory:
+            yield f"{node} lacks the memory"
         if rule := self._scene.find_forbidding_rule(guest, node):
             yield f"{rule} does not allow {node}"
 
@@ -159,8 +161,6 @@ class Offers:
         for storage in sorted(homes.list_shared_storages(self._view, config) - self._scene.reviving_storages):
             if not homes.has_storage(self._view, node, storage):
                 lacking.append(f"the storage {storage}")
-        if self._guest.kind is VM and 0 < self._view.nodes[node].memory < config.memory:
-            lacking.append("the memory")
         if lacking:
             yield f"{node} lacks {listed(lacking)}"
         if node in self._view.maintenance:

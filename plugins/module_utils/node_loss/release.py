@@ -68,8 +68,10 @@ class Release:
 
     def _note_failover(self, guest: Guest, affected: Affected) -> None:
         """HA may have put the guest back on its old volumes. The node that it came from then has all that it wrote since."""
-        for job in self._scene.list_jobs_on(guest.node) if affected.jobs else ():
-            if job.id in affected.jobs and not job.synced:
+        if not any(str(job.vmid) == guest.vmid for job in self._copies.jobs):
+            return
+        for job in self._scene.list_jobs_on(guest.node):
+            if str(job.vmid) == guest.vmid and not job.synced:
                 with self._ledger.editing():
                     affected.outdated = sorted({*affected.outdated, job.target})
 

@@ -17,11 +17,13 @@ import contextlib
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from ..core.findings import Finding, expected
 from ..core.kinds import BWLIMIT, INT, NOTES, SET, STR, TAGS, Kind, one_of, properties, read_bool, within
 from ..core.resource import Field, Item, Settings
+from . import recovery_holds
 from .access import token_policy
 from .versions import on_all_nodes
 
@@ -236,6 +238,17 @@ class DatacenterOptions(Settings):
                 yield from on_all_nodes(api, change, "next_id", "unique or enforce", (9, 2, 30))
             if change.to_set.get("token-policy"):
                 yield from on_all_nodes(api, change, "token_policy", "a token policy", token_policy.SINCE)
+            if _starts_balancing(change):
+                yield from recovery_holds.check_ha_change(api, change, partial(_is_managed, api))
+
+
+def _starts_balancing(change: Any) -> bool:
+    before = (change.present.values.get("crs") if change.present else None) or {}
+    return bool((change.to_set.get("crs") or {}).get("ha_auto_rebalance") and not before.get("ha_auto_rebalance"))
+
+
+def _is_managed(api: Any, sid: str, _node: str) -> bool:
+    return any(row["sid"] == sid for row in api.get("/cluster/ha/resources"))
 
 
 class NodeOptions(Settings):

@@ -6,14 +6,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
 from ..api.connection import Api
 from ..core.changes import Change, Wanted
+from ..core.errors import ProxmoxError
 from ..core.findings import Finding
+from ..core.kinds import parse_property_string, read_bool
 from ..core.lost_node import advice
 from ..core.resource import Resource
-from ..lease import losses
+from ..guests.guest import KINDS
+from ..lease import held_guests, losses
 from ..node.machine import Machine
 from .cluster import Guest
 
@@ -40,20 +43,27 @@ def read_affected_guests(api: Api) -> dict[str, losses.Affected]:
     return {} if api.host else losses.read(Machine()).guests
 
 
-def advise(node: str) -> str:
-    return f"Finish the recovery first. {advice(node)}"
+def check_ha_change(api: Api, change: Change, may_move: Callable[[str, str], bool]) -> Iterator[Finding]:
+    """Refuse a setting by which HA may migrate a held guest. C(may_move) takes an HA resource and a node."""
+    held = {} if api.host else held_guests.read(api, Machine())
+    for row in api.get(Guest.path, type="vm") if held else ():
+        sid = f"{KINDS[row['type']].ha_prefix}:{row['vmid']}"
+        for node in held.get(str(row["vmid"]), ()):
+            if node != row["node"] and may_move(sid, node):
+                yield held_guests.describe_risk(sid, node).inside(change.where)
 
 
-def check_ha_change(
-    api: Api, change: Change, sids: Collection[str], nodes: Collection[str] | None = None
-) -> Iterator[Finding]:
-    """Refuse a setting by which HA may migrate these guests along a paused job. C(nodes): where it leads, if that is known."""
-    affected = read_affected_guests(api)
-    for sid in sorted(sids):
-        guest = affected.get(sid.partition(":")[2])
-        if guest is None or not guest.jobs:
-            continue
-        for node in guest.outdated:
-            if nodes is None or node in nodes:
-                problem = f"HA could then migrate {sid} to {node}, and overwrite data there that may be newer"
-                yield change.finding("", problem, advise(node))
+def require_safe_start(api: Api, path: str) -> None:
+    """With ha-rebalance-on-start, HA migrates a guest before it starts it, whatever its failback (PVE/HA/Manager.pm)."""
+    vmid = path.rpartition("/")[2]
+    nodes = [] if api.host else held_guests.list_online_targets(api, Machine(), vmid)
+    if nodes and rebalances_on_start(api) and api.get(f"{path}/status/current").get("ha", {}).get("managed"):
+        problem = f"guest {vmid} is not started, because HA could migrate it to {nodes[0]}, whose volumes may be newer"
+        raise ProxmoxError(problem, hint=held_guests.advise(nodes[0]))
+
+
+def rebalances_on_start(api: Api) -> bool:
+    scheduler = api.get("/cluster/options").get("crs") or {}
+    if isinstance(scheduler, str):
+        scheduler = parse_property_string(scheduler)
+    return read_bool(scheduler.get("ha-rebalance-on-start", 0))

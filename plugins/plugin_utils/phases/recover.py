@@ -132,16 +132,17 @@ def _judge(lost: Host, survivor: Host) -> str | Problem:
     )
 
 
-def _check_strays(lost: Host) -> Iterator[Problem | Note]:
+def _check_strays(host: Host, name: str) -> Iterator[Problem | Note]:
     """A node that was only cut off rejoins with its guests running, although their configurations have moved."""
-    if not lost.node:
-        yield Note(f"{lost.name} cannot be read. Check with 'lxc-ls --active' and 'pgrep -a kvm' what runs there.")
-    for row in lost.node.get("strays", ()):
+    node = host.run.host(name).node if name in host.run.play else {}
+    if not node:
+        yield Note(f"{name} was not read. Check with 'lxc-ls --active' and 'pgrep -a kvm' what runs there.")
+    for row in node.get("strays", ()):
         guest = RunningGuest(**row)
         elsewhere = f"is on {guest.node}, where it may run too" if guest.node else "is gone"
         yield Problem(
-            f"{KINDS[guest.kind].noun} {guest.vmid} still runs on {lost.name}, although its configuration {elsewhere}."
-            f" Stop it on {lost.name} with '{guest.stop_command}', and run again. Nothing was changed."
+            f"{KINDS[guest.kind].noun} {guest.vmid} still runs on {name}, although its configuration {elsewhere}."
+            f" Stop it on {name} with '{guest.stop_command}', and run again. Nothing was changed."
         )
 
 
@@ -185,8 +186,8 @@ def situation(host: Host) -> Work:
         found[name] = outcome
         if outcome == REINSTALLED:
             yield from _check_host_key(host, host.run.host(name))
-        if outcome == BACK and name in host.run.play:
-            yield from _check_strays(host.run.host(name))
+        if outcome == BACK:
+            yield from _check_strays(host, name)
     unfinished = survivor.node["cluster"].get("rejoining", ())
     rejoining = [name for name, one in found.items() if one == REINSTALLED]
     rejoining += [name for name, one in found.items() if one == BACK and _node_name(host, name) in unfinished]

@@ -10,9 +10,7 @@ from collections.abc import Iterator
 
 from ...module_utils.core.findings import listed
 from ...module_utils.core.lost_node import advice
-from ..cluster import inventory_edits
-from ..validation.raw import plain
-from . import hints
+from . import hints, removal_edits
 from .context import Data, Host
 from .model import Note, Problem, Work
 from .recover import (
@@ -38,15 +36,10 @@ def _describe(host: Host, result: Data) -> Iterator[Note]:
     for node in result.get("unnamed", ()):
         yield Note(f"{node} is offline, and not in pve_recover_node. {advice(inventory_name(host, node))}.")
     if "locations" in result and (names := named(host, "pve_recover_remove")):
-        written = {name: plain(host.run.variables[name]) for name in host.run.variables if _is_site_variable(name)}
         hosts = [name for name in names if name in host.run.nodes]
-        edits = inventory_edits.list_edits(written, hosts, node_names(host, "pve_recover_remove"), result)
+        edits = removal_edits.list_edits(host, hosts, node_names(host, "pve_recover_remove"), result)
         yield from (Note(f"Edit the inventory: {edit}.") for edit in edits)
         yield Note("After these edits, run site.yml. It also adapts a QDevice to the new number of nodes.")
-
-
-def _is_site_variable(name: str) -> bool:
-    return name.startswith("pve_") and not name.startswith("pve_recover_")
 
 
 def _is_idle(host: Host, result: Data) -> bool:

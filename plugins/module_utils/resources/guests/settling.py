@@ -17,6 +17,7 @@ from typing import Any
 from ...api.connection import Api
 from ...core.errors import ApiError, ProxmoxError, Timeout
 from ...core.wait import Deadline
+from .. import recovery_holds
 from . import located
 
 MOVING = ("migrate", "relocate", "request_start_balance")
@@ -127,6 +128,7 @@ def until_switched(api: Api, path: str, running: bool, deadline: Deadline, noun:
 def switch(api: Api, path: str, running: bool, down: int | None = None, noun: str = "guest") -> str:
     """Starts a guest, or shuts it down within C(down) seconds. Returns the new path."""
     if running:
+        recovery_holds.require_safe_start(api, path)
         api.post(f"{path}/status/start")
     else:
         path = until_receptive(api, path, Deadline(api.patience))

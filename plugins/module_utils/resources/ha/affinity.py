@@ -32,6 +32,10 @@ class Rule:
             return len(self.nodes) + 1
         return len(self.resources) if self.affinity else 0
 
+    def may_lead(self, sid: str, node: str) -> bool:
+        """Return whether the rule may make the HA manager move a resource to a node."""
+        return sid in self.resources and (bool(self.affinity) or (node in self.nodes) != self.avoids)
+
     @property
     def priorities(self) -> int:
         return len(set(self.nodes.values()))

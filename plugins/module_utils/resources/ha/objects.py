@@ -13,6 +13,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from ...core import identifiers
@@ -119,6 +120,13 @@ class HaGroup(_OnNodes):
         for row in api.get(HaResource.path) if removed else ():
             if change := removed.get(row.get("group")):
                 yield change.finding("", f"cannot be deleted: used by HA resource '{row['sid']}'", pending=True)
+        for change in changes:
+            if change.action != "delete" and {*change.to_set, *change.to_unset} != {"comment"}:
+                yield from recovery_holds.check_ha_change(api, change, partial(self._has_member, api, change.key))
+
+    @staticmethod
+    def _has_member(api: Any, group: str, sid: str, _node: str) -> bool:
+        return any((row["sid"], row.get("group")) == (sid, group) for row in api.get(HaResource.path))
 
     def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
         return recovery_holds.settings(self, api, items)
@@ -200,8 +208,19 @@ class HaResource(Resource):
             if (other := guests.get(vmid, kind)) != kind:
                 yield change.finding("sid", f"the guest is {other}:{vmid}")
         for change in changes:
-            if change.action == "create" or "group" in change.to_set:
-                yield from recovery_holds.check_ha_change(api, change, [change.key])
+            yield from recovery_holds.check_ha_change(api, change, partial(self._may_move, api, change))
+
+    @staticmethod
+    def _may_move(api: Any, change: Any, sid: str, _node: str) -> bool:
+        if sid != change.key or change.action == "delete":
+            return False
+        before, after = (change.present.values if change.present else {}), change.to_set
+        if change.action == "create" or "group" in after:
+            return True
+        if any(after.get(name) or name in change.to_unset for name in ("failback", "auto-rebalance")):
+            return True
+        starts = after.get("state") == "started" or ("state" in change.to_unset and before.get("state") != "started")
+        return starts and recovery_holds.rebalances_on_start(api)
 
     def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
         for sid, place in places.items():
@@ -310,8 +329,7 @@ class HaRule(_OnNodes):
         for change in written.values():
             rule = affinity.rule(outcome(self, change)[1])
             if rule and {*change.to_set, *change.to_unset} != {"comment"}:
-                targets = None if rule.affinity or rule.avoids else rule.nodes
-                yield from recovery_holds.check_ha_change(api, change, rule.resources, targets)
+                yield from recovery_holds.check_ha_change(api, change, rule.may_lead)
         present = read_present(self, self.rows(api))
         unchanged = set(present) - {change.key for change in changes}
         items = [

@@ -15,6 +15,7 @@ from functools import cached_property
 
 from ...api.connection import Api
 from ...core.findings import Finding
+from ...lease.held_guests import advise
 from ...lease.losses import Affected
 from .. import recovery_holds
 from . import runs
@@ -34,15 +35,15 @@ class HeldTargets:
         affected = self._affected.get(str(vmid))
         if affected and target in affected.outdated:
             problem = f"{title} cannot migrate to {target}, where a recovery keeps its old volumes, which may be newer"
-            yield Finding("", problem, recovery_holds.advise(target))
+            yield Finding("", problem, advise(target))
         elif affected and affected.jobs:
             for job in runs.of_guest(self._api, node, vmid):
                 if job.target == target and job.id in affected.jobs:
                     problem = f"{title} cannot migrate to {target}, because a recovery has paused its job {job.id}"
-                    yield Finding("", problem, recovery_holds.advise(affected.origin))
+                    yield Finding("", problem, advise(affected.origin))
         elif self._api.host and self._looks_held(vmid, node, target):
             problem = f"{title} cannot migrate to {target}: its disabled replication job would overwrite volumes there"
-            yield Finding("", f"{problem} that it has not written", recovery_holds.advise(target))
+            yield Finding("", f"{problem} that it has not written", advise(target))
 
     def _looks_held(self, vmid: int, node: str, target: str) -> bool:
         """Without the record. After a failover, a job has never succeeded, although its target has the volumes."""

@@ -95,9 +95,10 @@ def test_guest_of_ha_without_any_copy_is_no_promise(site, rule):
 def test_guests_without_a_copy_or_left_out_are_named_and_fail_nothing(site):
     with_four_guests(site)
     site.write("nodes/pve3/qemu-server/105.conf", "name: gpu\nhostpci0: 0000:01:00.0\n")
+    site.write("nodes/pve3/qemu-server/106.conf", "name: huge\nmemory: 99999999\n")
     result = site.recover(exclude=["103"])
     assert result.get("msg") is None
-    assert [guest["vmid"] for guest in result["guests"] if guest["down"]] == [103, 104, 105]
+    assert [guest["vmid"] for guest in result["guests"] if guest["down"]] == [103, 104, 105, 106]
 
 
 @pytest.mark.parametrize(

@@ -7,15 +7,19 @@
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import converge as gate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_maintenance import NodeMaintenance
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource, HaRule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import DatacenterOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaGroup, HaResource, HaRule
 from pvestandin import maintenance
 
-from .lost_node import fixture_site  # noqa: F401
+from .lost_node import LossSite, fixture_site  # noqa: F401
 from .test_node_recover_return import fail_over, manage, resource
 
 COMMAND = "recover.yml -e pve_recover_node=pve3"
@@ -177,3 +181,101 @@ def test_failover_back_to_the_old_volume_keeps_the_data_written_since(site):
     site.schedule()
     assert site.node_of(101) == "pve3"
     assert list(site.recover()["kept"]) == ["pve2"] and "disable" not in site.job("101-0")
+
+
+def fail_over_and_boot(site, nodes=None, **settings):
+    site.add_vm(101, "web", "tank")
+    site.replicate("101-0", "pve1")
+    manage(site, 101, nodes)
+    if settings:
+        site.call("PUT", "/cluster/ha/resources/vm:101", **settings)
+    fail_over(site)
+    site.schedule()
+    recover_and_boot(site)
+
+
+def test_guest_does_not_follow_the_rule_of_its_partner(site):
+    site.add_vm(101, "web", "tank")
+    site.add_vm(102, "db", "nas")
+    site.replicate("101-0", "pve1")
+    manage(site, 101)
+    manage(site, 102, "pve3")
+    together = {"type": "resource-affinity", "affinity": "positive", "resources": "vm:101,vm:102"}
+    site.call("POST", "/cluster/ha/rules", rule="pair", **together)
+    fail_over(site)
+    site.schedule()
+    recover_and_boot(site)
+    site.rounds(8)
+    assert [site.node_of(101), site.node_of(102)] == ["pve1", "pve1"]
+    site.recover()
+    site.rounds(8)
+    assert [site.node_of(101), site.node_of(102)] == ["pve3", "pve3"]
+
+
+def test_failback_that_was_off_before_stays_off(site):
+    fail_over_and_boot(site, "pve3:2,pve1:1", failback=0)
+    assert COMMAND in site.refusal(HaResource, {"sid": "vm:101", "failback": True})
+    assert site.apply(HaResource, {"sid": "vm:101", "comment": "harmless"})
+
+
+def test_group_of_release_8_keeps_its_nofailback(tmp_path, monkeypatch):
+    site = LossSite(tmp_path / "eight", monkeypatch, release="8.4")
+    site.skip_waits(monkeypatch)
+    site.add_vm(101, "web", "tank")
+    site.replicate("101-0", "pve1")
+    site.start_ha()
+    site.call("POST", "/cluster/ha/groups", group="home", nodes="pve3:2,pve1:1", nofailback=1)
+    site.call("POST", "/cluster/ha/resources", sid="vm:101", group="home")
+    site.rounds(4)
+    fail_over(site)
+    recover_and_boot(site)
+    assert COMMAND in site.refusal(HaGroup, {"group": "home", "nofailback": False})
+
+
+def test_job_that_the_user_had_disabled_counts_too(site):
+    site.add_vm(101, "web", "tank")
+    site.replicate("101-0", "pve1")
+    site.call("PUT", "/cluster/replication/101-0", disable=1)
+    manage(site, 101)
+    fail_over(site)
+    recover_and_boot(site)
+    rule = {"rule": "home", "type": "node-affinity", "resources": ["vm:101"], "nodes": ["pve3"]}
+    assert COMMAND in site.refusal(HaRule, rule)
+
+
+def test_reboot_waits_for_the_end_of_the_recovery(site):
+    def reboot(connect):
+        module = SimpleNamespace(params={"state": "entered", "step": "reboot", **defaults}, check_mode=True, warn=print)
+        gate.Gate(module, site.machine, lambda: connect(module), None).run()
+
+    defaults = {name: spec["default"] for name, spec in gate.ARGUMENTS.items() if "default" in spec}
+    fail_over_and_boot(site)
+    with pytest.raises(Refused, match="HA could then move vm:101 to pve3"):
+        site.run(reboot)
+
+
+def test_start_that_ha_would_rebalance_is_refused(site):
+    fail_over_and_boot(site)
+    site.call("PUT", "/cluster/ha/resources/vm:101", state="stopped")
+    site.rounds(4)
+    site.call("PUT", "/cluster/options", crs="ha-rebalance-on-start=1")
+    assert COMMAND in site.refusal(HaResource, {"sid": "vm:101", "state": "started"})
+    assert COMMAND in site.module(VirtualMachine, config=[{"vmid": 101, "running": True}])["msg"] and site.writes == []
+
+
+def test_load_balancing_is_not_turned_on_meanwhile(site):
+    fail_over_and_boot(site)
+    assert COMMAND in site.module(DatacenterOptions, config={"crs": {"ha": "static", "ha_auto_rebalance": True}})["msg"]
+
+
+def test_newer_replica_on_a_second_lost_node_is_set_aside(site):
+    site.add_vm(101, "web", "tank")
+    site.replicate("101-0", "pve1", age=3000)
+    site.replicate("101-1", "pve2", age=60)
+    manage(site, 101)
+    site.kill("pve3", 600)
+    site.kill("pve2", 600)
+    site.recover(nodes=["pve2", "pve3"])
+    assert site.job("101-1")["disable"] == 1
+    site.set_offline("pve3")
+    assert list(site.recover(nodes=["pve2", "pve3"])["kept"]) == ["pve2"] and "disable" not in site.job("101-1")

@@ -231,12 +231,13 @@ def test_backup_on_a_closed_storage_is_a_doubt(site, settings):
     assert "can still be recovered" in site.recover(remove=["pve3"])["msg"] and site.node_of(103) == "pve3"
 
 
-def test_disabled_local_storage_holds_back_no_guest_with_a_copy(site):
+def test_disabled_storage_local_holds_nothing_back(site):
     site.add_vm(103, "wiki", "tank")
+    site.add_vm(104, "notes", "tank")
     site.back_up(103, age=48 * HOUR)
     site.call("PUT", "/storage/local", disable=1, content="backup")
     site.kill("pve3")
-    assert site.recover().get("msg") is None and site.runs(103)
+    assert site.recover(remove=["pve3"]).get("msg") is None and site.runs(103)
 
 
 def test_replica_on_a_disabled_storage_is_a_doubt(site):
