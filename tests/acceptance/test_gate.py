@@ -23,14 +23,21 @@ PLAIN = extra({"pve_verify_ha_guests": ["vm:110"], "pve_verify_checks": []})
 @pytest.fixture(scope="module")
 def site(rack):
     made = Site(rack, skip="ceph")
-    # as if the disks of the guests were on all nodes
-    made.run("pve1", ["pvesm", "set", "local", "--shared", "1"])
     if "vm:110" not in made.run("pve1", ["pvesh", "get", "/cluster/ha/resources"]):
+        share_disks(made)
         made.run("pve1", ["pvesh", "create", "/cluster/ha/resources", "--sid", "vm:110"])
     if guests(made)[111][1] != "running":
         made.run("pve1", ["pvesh", "create", "/nodes/pve1/qemu/111/status/start"])
     until(lambda: guests(made)[110][1] == "running")
     return made
+
+
+def share_disks(site):
+    """The stand-in only shows a volume on all nodes if its storage was shared when the volume was created."""
+    site.run("pve1", ["pvesm", "add", "dir", "shared", "--path", "/srv/shared", "--content", "images", "--shared", "1"])
+    for vmid in guests(site):
+        move = ["--disk", "scsi0", "--storage", "shared", "--delete", "1"]
+        site.run("pve1", ["pvesh", "create", f"/nodes/pve1/qemu/{vmid}/move_disk", *move])
 
 
 def until(condition, seconds=180):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import json
+import re
 import time
 
 import builds
@@ -136,6 +137,34 @@ def test_a_backup_server_that_is_off(site, usual):
         assert_changes(site, usual, "pbs1 is off", waits=SSH_TIMEOUT)
     finally:
         site.rack.start("pbs1")
+
+
+def test_a_first_node_that_is_cut_off(site):
+    def route(verb):
+        for address in ("10.98.0.12", "10.98.0.13", "10.99.0.12", "10.99.0.13"):
+            site.run("pve1", ["ip", "route", verb, "blackhole", address])
+
+    def quorate(node):
+        return json.loads(site.run(node, ["cat", "/etc/pve/.members"]))["cluster"]["quorate"]
+
+    def with_user(name, playbook):
+        return site.play("-e", json.dumps({"pve_access_users": [{"userid": f"{name}@pve"}]}), playbook=playbook)
+
+    route("add")
+    try:
+        until(lambda: not quorate("pve1") and quorate("pve2"), "pve1 has lost its quorum")
+        plan = with_user("first", "plan.yml")
+        assert "create user first@pve" in plan.output and "has to postpone pve1" in plan.output, plan.output
+        assert "which is offline" not in plan.output
+        with_user("first", "site.yml").assert_refused("pve1 is cut off", "pve2, pve3 have quorum")
+        single = with_user("second", "access.yml")
+        assert single.code == 0 and "pve1 is cut off" in single.output, single.output
+        assert {"user:first@pve", "user:second@pve"} <= set(
+            re.findall(r"user:[^:]+", site.run("pve2", ["cat", "/etc/pve/user.cfg"]))
+        )
+    finally:
+        route("del")
+    until(lambda: quorate("pve1"), "pve1 is back")
 
 
 def test_a_node_that_is_off(site, usual, tmp_path):

@@ -3,16 +3,21 @@
 from __future__ import annotations
 
 import json
+import re
 
 import builds
 import pytest
 from ceph_under_test import Ceph, wait_for
+from cluster_under_test import extra
 from site_under_test import Site
 
 pytestmark = pytest.mark.usefixtures("impatient_ssh")
 
 BUILD = builds.DEMO
 NODES = ["pve1", "pve2", "pve3"]
+BOTH = ",".join(NODES[1:])
+# On a local storage of pve2
+BACKED_UP_VM = 130
 # Outside of the inventory, on pve3: VMs on Ceph and on its data disk
 ON_CEPH, ON_DATA_DISK = 140, 141
 IMAGE = f"/mnt/pve/scratch/images/{ON_DATA_DISK}/vm-{ON_DATA_DISK}-disk-0.raw"
@@ -54,6 +59,11 @@ def online(ceph):
     return {name: member["id"] for name, member in members.items() if member["online"]}
 
 
+def reported_guests(ceph, node):
+    status = json.loads(ceph.run("pve1", f"cat /etc/pve/nodes/{node}/lrm_status"))
+    return set(map(int, status["standin-report"]["guests"]))
+
+
 def osds(ceph):
     return {row["osd"]: row for row in ceph.json("osd", "dump")["osds"]}
 
@@ -90,6 +100,8 @@ def test_a_node_that_is_only_cut_off_is_refused(ceph, containers):
 
 def test_the_guests_of_a_dead_node_come_back(ceph, containers):
     own = ceph.json("osd", "ls-tree", "pve3")
+    # like pvestatd, the stand-in tells the cluster of a started guest some seconds later
+    wait_for(lambda: {ON_CEPH, ON_DATA_DISK} <= reported_guests(ceph, "pve3"), "the report of pve3", 60)
     ceph.run("pve1", "ceph config set mon mon_osd_down_out_interval 10")
     ceph.site.rack.cut("pve3")
     wait_for(lambda: not any(osds(ceph)[number]["in"] for number in own), "the end of its OSDs", 180)
@@ -105,7 +117,17 @@ def test_a_node_with_a_new_boot_disk_is_taken_back(ceph, containers, tmp_path):
     number = json.loads(ceph.run("pve1", "cat /etc/pve/.members"))["nodelist"]["pve3"]["id"]
     fingerprint = ceph.site.rack.reinstall("pve3")
     recover(ceph).assert_refused("pve3", "pve_recover_host_key", fingerprint)
-    assert recover(ceph, host_key=fingerprint).code == 0
+    # as in a cluster in service, whose OSDs take hours to catch up
+    ceph.run("pve1", "ceph osd set norecover")
+    for name in range(8):
+        ceph.run("pve1", f"echo {MARKER} | rados -p vms put missed-{name} -")
+    impatient = extra({"pve_ceph_health_timeout": 60, "pve_ceph_health_accept": ["OSDMAP_FLAGS"]})
+    run = recover(ceph, *impatient, host_key=fingerprint)
+    assert run.code == 0 and "PG_DEGRADED" in run.output
+    assert "PG_DEGRADED" in ceph.json("health")["checks"]
+    assert "running" in ceph.run("pve3", f"qm status {ON_DATA_DISK}")
+    ceph.run("pve1", "ceph osd unset norecover")
+    wait_for(lambda: not ceph.json("health")["checks"], "the recovery of Ceph", 300)
 
     assert online(ceph)["pve3"] == number
     assert {one: (row["uuid"], row["up"], row["in"]) for one, row in osds(ceph).items()} == {
@@ -120,7 +142,6 @@ def test_a_node_with_a_new_boot_disk_is_taken_back(ceph, containers, tmp_path):
     ceph.run("pve3", "rados -p vms get object-0 /root/object")
 
     assert ceph.run("pve3", f"head -n 1 {IMAGE}").strip() == MARKER
-    assert "running" in ceph.run("pve3", f"qm status {ON_DATA_DISK}")
     assert_markers(ceph, containers)
     assert_converged(ceph, tmp_path)
 
@@ -138,23 +159,49 @@ def test_a_damaged_monitor_is_created_anew(ceph):
     ceph.run("pve2", "ls /var/lib/ceph/set-aside/mon-pve2-*/store.db")
 
 
-def test_two_of_three_nodes_never_return(ceph, containers):
-    """The erasure-coded pool has lost two of its three parts, so the nodes are not removed."""
-    lost = ",".join(NODES[1:])
+@pytest.fixture(name="first_attempt", scope="module")
+def fixture_first_attempt(ceph, containers):
+    """Two nodes are lost for good. The restore of a VM would hang on the blocked pools, so it waits for the second run."""
     for node in NODES[1:]:
         ceph.site.rack.cut(node)
     wait_for(lambda: list(online(ceph)) == ["pve1"], "the loss of both", 60)
-    assert "pvesm set vms --disable 1" in recover(ceph, "--check", nodes=lost, remove=lost, confirm=False).output
-    ceph.run("pve1", "pvecm expected 1")
-    wait_for(lambda: json.loads(ceph.run("pve1", "cat /etc/pve/.members"))["cluster"]["quorate"], "quorum", 60)
-    for storage in ("vms", "archive"):
-        ceph.run("pve1", f"pvesm set {storage} --disable 1")
-    recover(ceph, nodes=lost, remove=lost).assert_refused("ceph", "min_size")
+    assert votes(ceph) == {"Expected votes": "3", "Total votes": "1", "Quorate": "No"}
+    assert "pvesm set vms --disable 1" in recover(ceph, "--check", nodes=BOTH, remove=BOTH, confirm=False).output
+    assert votes(ceph)["Quorate"] == "No"
+    return recover(ceph, nodes=BOTH, remove=BOTH, exclude=BACKED_UP_VM)
 
+
+def votes(ceph):
+    output = ceph.run("pve1", "corosync-quorumtool -s || true")
+    return dict(re.findall(r"^(Expected votes|Total votes|Quorate): +(\S+)", output, re.MULTILINE))
+
+
+def test_the_last_node_gets_the_quorum_of_corosync(ceph, containers, first_attempt):
+    assert votes(ceph) == {"Expected votes": "1", "Total votes": "1", "Quorate": "Yes"}, first_attempt.output
+    assert {guests(ceph)[vmid]["node"] for vmid in containers} == {"pve1"}
+    assert_markers(ceph, containers)
+
+
+def test_the_last_node_gets_the_quorum_of_ceph(ceph, first_attempt):
+    """The erasure-coded pool has lost two of its three parts, so the nodes are not removed."""
+    first_attempt.assert_refused("ceph osd pool set vms min_size 1", "archive")
     status = ceph.json("quorum_status")
     assert status["quorum_names"] == [one["name"] for one in status["monmap"]["mons"]] == ["pve1"]
     ceph.run("pve1", "ls /var/lib/ceph/set-aside/mon-pve1-copy-*/store.db")
     running = [number for number, row in osds(ceph).items() if row["up"]]
     assert (sorted(running), len(osds(ceph))) == (sorted(ceph.json("osd", "ls-tree", "pve1")), 6)
-    assert {guests(ceph)[vmid]["node"] for vmid in containers} == {"pve1"}
-    assert_markers(ceph, containers)
+
+
+def test_two_of_three_nodes_are_removed(ceph, first_attempt):
+    ceph.run("pve1", "pvesm remove archive && ceph osd pool rm archive-data archive-data --yes-i-really-really-mean-it")
+    for command in set(re.findall(r"ceph osd pool set \S+ min_size 1", first_attempt.output)):
+        ceph.run("pve1", command)
+    wait_for(lambda: "PG_AVAILABILITY" not in ceph.json("health")["checks"], "active pools", 120)
+    assert recover(ceph, nodes=BOTH, remove=BOTH).code == 0
+
+    assert list(json.loads(ceph.run("pve1", "cat /etc/pve/.members"))["nodelist"]) == ["pve1"]
+    assert votes(ceph) == {"Expected votes": "1", "Total votes": "1", "Quorate": "Yes"}
+    assert {one["node"] for one in guests(ceph).values()} == {"pve1"} and BACKED_UP_VM in guests(ceph)
+    assert sorted(osds(ceph)) == sorted(ceph.json("osd", "ls-tree", "pve1"))
+    assert ceph.run("pve1", "grep mon_host /etc/pve/ceph.conf").split()[2:] == ["10.97.0.11"]
+    ceph.run("pve1", "rados -p vms get object-0 /root/found && cmp /root/object /root/found")

@@ -73,7 +73,7 @@ class HaServices:
         except (ApiError, ConnectionLost):
             return None
         state = str(answer.get("active-state"))
-        return state if state in _DOWN and answer.get("unit-state") != "not-found" else None
+        return state if state in _DOWN else None
 
 
 def _advise(service: str) -> str:

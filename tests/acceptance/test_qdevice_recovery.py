@@ -1,0 +1,66 @@
+"""playbooks/recover.yml on two nodes whose backup server has the third vote. Each test continues the one before."""
+
+from __future__ import annotations
+
+import re
+
+import builds
+import pytest
+from pve_rehearsal.rack import processes
+from site_under_test import Run, Site
+
+pytestmark = pytest.mark.usefixtures("impatient_ssh")
+
+BUILD = builds.EDGE
+VOTING = "A,V,NMW"
+
+
+@pytest.fixture(scope="module", name="site")
+def fixture_site(rack):
+    return Site(rack, skip=builds.NOT_ON_EDGE)
+
+
+def states(site: Site, node: str) -> list[str]:
+    """Those of the QDevice on the nodes that are online."""
+    return re.findall(r"^ *\S+ +1 +(NR|N?A,N?V,N?MW) ", quorum(site, node), re.MULTILINE)
+
+
+def quorum(site: Site, node: str) -> str:
+    return site.run(node, ["sh", "-c", "corosync-quorumtool -s || true"])
+
+
+def lose(site: Site, node: str, survivor: str) -> None:
+    """The survivor keeps its quorum, which it can only do with the vote of the QDevice."""
+    site.rack.cut(node)
+    processes.wait_until(lambda: states(site, survivor) == [VOTING], 90, f"the vote for {survivor}", interval=1)
+    write = ["timeout", "60", "sh", "-c", f"until echo {node} > /etc/pve/lost; do sleep 1; done"]
+    site.run(survivor, write)
+
+
+def recover(site: Site, node: str, *arguments: str) -> Run:
+    request = ("-e", f"pve_recover_node={node}", "-e", f"pve_recover_confirm={node}")
+    run = site.converge(*builds.QDEVICE, *request, *arguments, playbook="recover.yml")
+    print(run.output)
+    return run
+
+
+@pytest.mark.parametrize(("node", "survivor"), [("pve2", "pve1"), ("pve1", "pve2")])
+def test_a_node_with_a_new_boot_disk_gets_the_vote_again(site, node, survivor):
+    lose(site, node, survivor)
+    host_key = ("-e", f"pve_recover_host_key={site.rack.reinstall(node)}")
+    recover(site, node, *host_key, "--check")
+    assert states(site, survivor) == [VOTING]
+    recover(site, node, *host_key)
+    assert states(site, node) == states(site, survivor) == [VOTING, VOTING]
+    assert set(site.converge(*builds.QDEVICE).changed.values()) == {0}
+
+
+def test_the_last_node_does_without_the_qdevice(site):
+    lose(site, "pve2", "pve1")
+    removal = ("-e", "pve_recover_remove=pve2")
+    recover(site, "pve2", *removal, "--check")
+    assert states(site, "pve1") == [VOTING]
+    recover(site, "pve2", *removal)
+    assert not re.search("device|pve2", site.run("pve1", ["cat", "/etc/pve/corosync.conf"]))
+    site.run("pve1", ["systemctl", "restart", "corosync"])
+    site.run("pve1", ["timeout", "60", "sh", "-c", "until rm /etc/pve/lost; do sleep 1; done"])
