@@ -428,7 +428,9 @@ node:
       elements: dict
       version_added: 0.5.0
     replication:
-      description: Replication jobs of this node's guests, each with C(id), and C(error) and C(target) if the last run failed.
+      description:
+        - Replication jobs of this node's guests, each with C(id), and C(error) and C(target) if the last run failed.
+        - C(paused) is set for such a job while the recovery of a node holds it.
       type: list
       elements: dict
     guest_keys:
@@ -596,6 +598,7 @@ def _api(module: AnsibleModule, machine: Machine, asked: set[str]) -> dict[str, 
     keys = functools.partial(guest_keys.read, machine, module.params["guests"], module.warn)
     readers = {**status.READERS, "guest_keys": keys, "disks": functools.partial(disk_health.read, machine)}
     found = status.read_status(machine, {part: readers[part] for part in asked})
+    losses.mark_paused(machine, found.get("replication", ()))
     return {name: part for name, part in found.items() if name != "api" or "api" in asked}
 
 

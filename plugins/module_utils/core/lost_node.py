@@ -6,6 +6,10 @@
 
 from __future__ import annotations
 
+LOGIN_NEEDS_CLUSTER = (
+    "Check 'systemctl status pve-cluster' on its console: root's authorized_keys is a link into /etc/pve."
+)
+
 
 def advice(node: str) -> str:
     """Return the sentence that every message about a lost node ends with."""

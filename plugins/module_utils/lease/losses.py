@@ -11,12 +11,16 @@ from __future__ import annotations
 
 import contextlib
 import json
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import asdict, dataclass, field
+from typing import TYPE_CHECKING
 
 from ..core.errors import ProxmoxError
 from ..node.files import write
 from ..node.machine import Machine
+
+if TYPE_CHECKING:
+    from ..node.answer import ReplicationInfo
 
 PATH = "/etc/pve/priv/baremetal-proxmox-losses.json"
 FORMAT = 1
@@ -93,6 +97,14 @@ def list_rejoining(machine: Machine) -> list[str]:
         return sorted(node for node, is_rejoining in read(machine).rejoining.items() if is_rejoining)
     except ProxmoxError:
         return []
+
+
+def mark_paused(machine: Machine, jobs: Iterable[ReplicationInfo]) -> None:
+    """A job that has failed for the loss of its target keeps that error for as long as the recovery pauses it."""
+    for job in jobs:
+        with contextlib.suppress(ProxmoxError):
+            if job["error"] and f"/cluster/replication/{job['id']}" in read(machine).list_held_paths():
+                job["paused"] = True
 
 
 @contextlib.contextmanager

@@ -284,6 +284,7 @@ class ReplicationInfo(TypedDict, total=False):
     id: str
     error: str | None
     target: str
+    paused: bool
 
 
 class ReadingInfo(TypedDict):

@@ -14,6 +14,7 @@ from collections.abc import Collection
 from dataclasses import replace
 from functools import cached_property
 
+from ..core.findings import listed
 from ..guests.config import Section
 from ..guests.guest import VM, Guest
 from ..lease.losses import Affected
@@ -75,6 +76,8 @@ class Planner:
             whole = self._view.read_config_file(guest)
             parts = {"snapshots": whole.snapshots, "pending changes": whole.pending.settings}
             rescue.remarks += [f"Its {name} are lost" for name, part in parts.items() if part]
+            if twice := [slot for slot in rescue.surviving_slots if slot in rescue.backup_slots]:
+                rescue.remarks.append(f"The older {listed(twice)} of the backup becomes an unused volume")
         self._drop_leftovers(rescue, config)
         self._take_memory(rescue, config)
         return rescue

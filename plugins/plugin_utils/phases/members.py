@@ -104,7 +104,7 @@ def list_absent(host: Host) -> list[str]:
 def describe_absence(host: Host, name: str) -> str:
     """Return why a host is postponed."""
     found = membership(host)
-    return found.describe_cut(name) if name in found.cut_off else f"{name} is off"
+    return found.describe_cut(name) if name in found.cut_off else f"{name} is offline"
 
 
 def _has_member_in_play(host: Host) -> bool:

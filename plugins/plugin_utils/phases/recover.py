@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ...module_utils.core.effects import Change
 from ...module_utils.core.findings import listed, missing
-from ...module_utils.core.lost_node import advice
+from ...module_utils.core.lost_node import LOGIN_NEEDS_CLUSTER, advice
 from ...module_utils.core.parsers import read_list
 from ...module_utils.guests.guest import KINDS
 from ...module_utils.node.running_guests import RunningGuest
@@ -107,8 +107,7 @@ def _judge(lost: Host, survivor: Host) -> str | Problem:
             return REINSTALLED
         if "Permission denied" in answer.get("error", ""):
             return Problem(
-                f"{lost.name} is on, but refuses the login: {answer['error']} If it has its old installation, check"
-                " 'systemctl status pve-cluster' on its console: root's authorized_keys is a link into /etc/pve."
+                f"{lost.name} is on, but refuses the login: {answer['error']} {LOGIN_NEEDS_CLUSTER}"
                 " If it was installed anew, give it your SSH key."
             )
         return OFF

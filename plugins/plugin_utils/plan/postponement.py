@@ -9,13 +9,13 @@ To Ansible, they are unreachable from then on, so that no play waits for them ag
 
 from __future__ import annotations
 
-from ...module_utils.core.lost_node import advice
+from ...module_utils.core.lost_node import LOGIN_NEEDS_CLUSTER, advice
 from ...module_utils.node.answer import NodeInfo
 from ..install.new_host_key import is_about_host_key
 from ..phases import inner_servers
 from ..phases.context import SEEN, Host, Run, node_of
 
-REASON = "is off, so all that concerns it is postponed"
+REASON = "is offline, so all that concerns it is postponed"
 
 
 def hosts(run: Run) -> list[str]:
@@ -38,6 +38,8 @@ def explain(host: Host, error: str) -> str:
         return f"{host.name} {REASON}: {error}"
     if is_about_host_key(error):
         return f"{host.name} {REASON}: it has another SSH host key. If it was installed anew: {advice(host.name)}"
+    if "Permission denied" in error:
+        return f"{host.name} {REASON}: {error.rstrip('.')}. {LOGIN_NEEDS_CLUSTER}"
     return f"{host.name} {REASON}: {error.rstrip('.')}. For its guests: {advice(host.name)}"
 
 

@@ -46,6 +46,7 @@ class Replication:
     id: str
     error: str | None
     target: str = ""
+    paused: bool = False
 
 
 @dataclass
@@ -122,7 +123,7 @@ def filling(reading: Capacity, context: Context) -> Faults:
     left_out=SENT_BY_PROXMOX,
 )
 def replication(reading: Replication, _context: Context) -> Faults:
-    if reading.error:
+    if reading.error and not reading.paused:
         names = {"job": reading.id, "vmid": reading.id.partition("-")[0], "target": reading.target}
         text = f"replication job {reading.id} failed: {reading.error}"
         yield Fault(text, names, brief=f"replication job {reading.id} fails")

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, cast
 
 from ...core.errors import ProxmoxError
+from ...lease import losses
 from ...node import host_keys
 from ...node.hardware import nics as cards
 from ...sdn import readings as sdn_readings
@@ -60,7 +61,9 @@ def _jobs_in(answer: NodeInfo) -> list[Replication]:
 
 @SOURCES.add("replication", Replication, on=Machines.NODES, from_keys=_jobs_in)
 def replication(probe: Probe) -> Readings:
-    yield from _jobs_in(probe.ask("replication"))
+    answer = probe.ask("replication")
+    losses.mark_paused(probe.machine, answer.get("replication", ()))
+    yield from _jobs_in(answer)
 
 
 def _nics_in(answer: NodeInfo) -> Iterator[MissingNic]:

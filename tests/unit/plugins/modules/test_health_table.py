@@ -123,7 +123,7 @@ def test_site_ends_with_one_line_for_a_node_that_is_off(rack):
     site = {"__pve_site": True, "__pve_postponed": {"hosts": ["pve2"]}}
     (problem,) = verify.result(rack.host(**site, __pve_verdict=verdict(rack.host(**site))))
     assert problem == (
-        "pve2 is off: all that concerns it is postponed, and the rest is done. Run again when it is back. As a result: its"
+        "pve2 is offline: all that concerns it is postponed, and the rest is done. Run again when it is back. As a result: its"
         " corosync links are disconnected; unreachable over SSH; its Ceph monitor is not in quorum; its Ceph manager is down;"
         " its OSDs are down; Ceph reports OSD_DOWN; Ceph reports PG_DEGRADED"
     )

@@ -4,8 +4,13 @@
 
 """A recovery ends despite stale signs of life, and fails only for what a later run may still achieve."""
 
+from types import SimpleNamespace
+
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import wait
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Consumer
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health.sources import node as node_sources
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import signs_of_life
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import holds
@@ -197,3 +202,14 @@ def test_volume_that_a_guest_has_left_behind_is_not_called_a_replica(site):
     site.set_offline()
     site.kill("pve2")
     assert "runs on pve3, from its old volume, last replicated at" in site.preview(nodes=["pve2"])[102]["text"]
+
+
+def test_error_from_before_the_pause_of_a_job_fails_no_health_check(site):
+    with_failed_over_guest(site)
+    site.recover()
+    jobs = [{"id": name, "error": "No route to host", "target": "pve3"} for name in ("101-0", "102-0")]
+    probe = SimpleNamespace(machine=site.machine, ask=lambda _part: {"replication": jobs})
+    examination = Examination(Consumer.VERIFY)
+    for reading in node_sources.replication(probe):
+        examination.judge(reading, "pve1")
+    assert [problem.id for problem in examination.problems] == ["replication/102-0"]

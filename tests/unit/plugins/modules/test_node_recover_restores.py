@@ -75,7 +75,7 @@ def test_failed_restore_keeps_the_surviving_disk(site, monkeypatch, how):
         hide_storage(site, failing, how)
         assert "VM 103 wiki is not back" in site.recover()["msg"]
     backup.write_bytes(whole)
-    assert site.recover().get("msg") is None
+    assert "The older scsi0 of the backup becomes an unused volume" in site.recover()["guests"][0]["text"]
     assert read_stamps(site, "scsi0") == ["today"]
 
 

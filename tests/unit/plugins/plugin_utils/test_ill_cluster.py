@@ -142,7 +142,7 @@ def test_tokens_wait_for_the_node_that_has_their_files():
 def test_the_run_fails_at_its_end():
     verdict = {"__pve_verdict": {"passed": False, "findings": ["pve1: pve3 is offline"]}}
     first, second = task(run(WITHOUT_PVE3, **verdict, **{POSTPONED: {"hosts": ["pve3"]}}), "verify.result").problems
-    assert first.startswith("pve3 is off: all that concerns it is postponed") and second == "pve1: pve3 is offline"
+    assert first.startswith("pve3 is offline: all that concerns it is postponed") and second == "pve1: pve3 is offline"
     assert task(run(WELL, __pve_verdict={"passed": True, "findings": []}), "verify.result").problems == []
 
 
