@@ -63,7 +63,7 @@
   vars: *site
   when: *builds
 
-- name: Name the guests that stay down
+- name: Check that the recovery is complete
   hosts: "{{ pve_hosts | default('pve') }}"
   become: true
   gather_facts: false

@@ -104,7 +104,9 @@ def converge(module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | Non
         result["unnamed"] = [node for node in scene.list_absent_nodes() if node not in ledger.state.rejoining]
         unfinished = recovery.list_unfinished()
         if unfinished and not (module.check_mode or request.is_rejoining):
-            hint = "Correct that and run again. To leave a guest down, name it with the option exclude."
+            hint = "Correct that and run again."
+            if unfinished != ledger.unfinished:
+                hint += " To leave a guest down, name it with the option exclude."
             raise ProxmoxError("; ".join(unfinished) + ".", hint=hint, unfinished=unfinished, **result)
     return result
 

@@ -6,5 +6,5 @@
   ansible.builtin.include_tasks: guests.yml
   when: lookup('baremetal.proxmox.due', 'recover.acts')
 
-- name: Name the guests that stay down
+- name: Check that the recovery is complete
   ansible.builtin.import_tasks: verdict.yml

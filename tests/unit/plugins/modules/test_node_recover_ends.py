@@ -119,6 +119,7 @@ def test_guest_that_may_still_return_fails_the_run_after_the_others(site, monkey
     result = site.recover()
     (unfinished,) = result["unfinished"]
     assert result["failed"] and result["changed"] and unfinished.startswith("VM 103 wiki")
+    assert "leave a guest down" in result["msg"]
     assert [("runs on" in guest["text"], guest["down"]) for guest in result["guests"]] == [(True, False), (False, True)]
 
 
@@ -166,6 +167,7 @@ def test_volume_that_cannot_be_set_aside_fails_the_run_and_loses_nothing(site, r
     site.refused_verbs = {refused}
     result = site.recover()
     assert "cannot be set aside" in result["msg"] and site.job("101-0")["disable"] == 1
+    assert "leave a guest down" not in result["msg"]
     assert ([command[1] for command in site.zfs], result["changed"]) == (done, bool(done))
     site.refused_verbs = set()
     assert site.recover().get("msg") is None and site.record() == State()
