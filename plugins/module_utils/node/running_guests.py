@@ -21,6 +21,8 @@ _COMMAND_SOCKET = re.compile(r" (\d+) @/var/lib/lxc/(\d+)/command$", re.MULTILIN
 _WRITTEN_BY_PROXMOX = "lxc.monitor.unshare = 1"
 # A failed migration removes its lock before it stops the target (phase2_cleanup in PVE/QemuMigrate.pm)
 CLEANUP_SECONDS = 5.0
+# Without a configuration, Proxmox unmaps nothing. map_volume in RBDPlugin.pm later reuses the device, which Ceph has blocked.
+STALE_MAPPINGS = "With Ceph, unmap its disks that 'rbd showmapped' lists there, or it cannot return to that node"
 
 
 @dataclass(frozen=True)

@@ -13,7 +13,7 @@ from ...module_utils.core.findings import listed, missing
 from ...module_utils.core.lost_node import LOGIN_NEEDS_CLUSTER, advice
 from ...module_utils.core.parsers import read_list
 from ...module_utils.guests.guest import KINDS
-from ...module_utils.node.running_guests import RunningGuest
+from ...module_utils.node.running_guests import STALE_MAPPINGS, RunningGuest
 from ..cluster.members import has_joined
 from . import gate, members, power, survivors
 from .context import READ, Data, Host
@@ -141,7 +141,7 @@ def _check_strays(host: Host, name: str) -> Iterator[Problem | Note]:
         elsewhere = f"is on {guest.node}, where it may run too" if guest.node else "is gone"
         yield Problem(
             f"{KINDS[guest.kind].noun} {guest.vmid} still runs on {name}, although its configuration {elsewhere}."
-            f" Stop it on {name} with '{guest.stop_command}', and run again. Nothing was changed."
+            f" Stop it on {name} with '{guest.stop_command}'. {STALE_MAPPINGS}. Then run again. Nothing was changed."
         )
 
 

@@ -12,7 +12,7 @@ from enum import Enum
 
 from ...core.lost_node import advice
 from ...guests.guest import KINDS
-from ...node.running_guests import RunningGuest
+from ...node.running_guests import STALE_MAPPINGS, RunningGuest
 from ..check import OFTEN, Context, Fault, Faults, Quiet, Rows, Severity, Unknown
 from .backups import first_of
 from .storages import RELIEF_PERCENT
@@ -186,7 +186,8 @@ def stray(reading: Stray, context: Context) -> Faults:
     text = f"{kind.noun} {reading.vmid} runs here, although"
     if reading.owner:
         text += f" {reading.owner} has its configuration, so it may run twice"
-        hint = f"Stop it with '{command}' on {context.node}. Check its data before you remove any of its volumes"
+        hint = f"Stop it with '{command}' on {context.node}. {STALE_MAPPINGS}."
+        hint += " Check its data before you remove any of its volumes"
     else:
         text += " no node has its configuration"
         hint = f"Put its configuration back, or stop it with '{command}' on {context.node}"

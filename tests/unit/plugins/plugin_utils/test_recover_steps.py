@@ -95,6 +95,7 @@ def test_the_situation(given, situation, is_rejoining):
         ({"lost": {LOGIN: {"up": False, "error": "Permission denied (publickey)."}}}, "systemctl status pve-cluster"),
         ({"lost": with_stray("lxc"), "survivor": member()}, "container 104 still runs on pve3"),
         ({"lost": with_stray("qemu"), "survivor": member()}, "Stop it on pve3 with 'kill 4711'"),
+        ({"lost": with_stray("lxc"), "survivor": member()}, "unmap its disks"),
         (
             {"lost": {LOGIN: {"up": False, "error": "Permission denied (publickey)."}}},
             "pve3 is on, but refuses the login",
