@@ -363,7 +363,7 @@ exit $$code
 endef
 
 OTHER_TESTS := tests/unit/test_ansible_internals.py tests/conformance/test_secrets.py tests/conformance/test_lying_node.py
-OTHER_TESTS += tests/unit/test_awx_workflow.py tests/unit/test_planned_hooks.py
+OTHER_TESTS += tests/unit/test_awx_workflow.py tests/unit/test_planned_hooks.py tests/unit/test_planned_hook_guards.py
 test-ansible-secrets:
 	@export RES_OPTIONS='timeout:1 attempts:1' SSL_CERT_FILE=/dev/null
 	$(call without_deprecations,python3 -m pytest -q $(OTHER_TESTS))

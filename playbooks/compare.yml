@@ -134,32 +134,25 @@
       ansible.builtin.meta: end_play
       when: not lookup('baremetal.proxmox.due', 'hook_preview.wanted')
 
-    - name: Preview
-      block:
-        - name: Run the hooks in check mode  # noqa: ignore-errors
-          diff: "{{ lookup('baremetal.proxmox.due', 'hook_preview.shows_diff') }}"
-          # A task may need what an earlier one has only simulated. Each failure becomes a line of the plan.
-          ignore_errors: "{{ __pve_hook is defined }}"
-          ignore_unreachable: true
-          block:
-            - name: Include the tasks of the hooks
-              ansible.builtin.include_tasks: "{{ __pve_hook.tasks }}"
-              loop: "{{ query('baremetal.proxmox.decided', 'hook_preview.ready') }}"
-              loop_control:
-                loop_var: __pve_hook
-                label: "{{ __pve_hook.name }}"
+    - name: Read the hosts for their hooks
+      ansible.builtin.import_tasks: hooks/facts.yml
+      when: lookup('baremetal.proxmox.due', 'hook_preview.ready')
 
-        - name: Run the handlers of the hooks in check mode
-          ansible.builtin.meta: flush_handlers
+    - name: Run the hooks in check mode
+      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'hook_preview.ready') }}"
+      loop_control:
+        loop_var: __pve_hook
+        label: "{{ __pve_hook.name }}"
 
-        - name: Collect the results of the hooks
-          baremetal.proxmox.step: {name: hook_preview.outcomes}
-          register: __pve_hook_preview_outcomes
-      rescue:
-        - name: Continue without the preview
-          ansible.builtin.debug:
-            msg: "The hooks of {{ inventory_hostname }} cannot be previewed, so the plan only lists them."
-          register: __pve_hook_preview_outcomes
+    - name: Collect the results of the hooks
+      baremetal.proxmox.step: {name: hook_preview.outcomes}
+      register: __pve_hook_preview_outcomes
+
+    - name: Record the tasks that have left check mode
+      baremetal.proxmox.history_record:
+      check_mode: false
+      when: lookup('baremetal.proxmox.due', 'hook_preview.has_changed')
 
 - name: Compute the plan
   hosts: *rack

@@ -27,6 +27,9 @@ class ActionModule(WithoutFacts, Delivers):
         variables = task_vars or {}
         if definitions.hook_of(self._task):
             return {"changed": False, "recorded": self._record_hook(variables)}
+        # the plan is computed right after the preview
+        if "__pve_hook_preview_outcomes" in variables and "__pve_plan" not in variables:
+            return {"changed": False, "recorded": self._record_preview(variables)}
         ends = boolean(self._templar.template(variables.get("pve_history_end", True)))
         if self._task.check_mode or not ends or not ledger.get(ledger.CHANGED):
             return {"changed": False, "recorded": False}
@@ -35,6 +38,18 @@ class ActionModule(WithoutFacts, Delivers):
             end = replace(Event.parse(failure), call=end.call)
         self.deliver([end], variables, with_kept=True)
         return {"changed": False, "recorded": True}
+
+    def _record_preview(self, variables: dict[str, Any]) -> bool:
+        """plan.yml has no later task that would end the record of its run."""
+        host = variables["inventory_hostname"]
+        outcomes = [outcome for outcome in journal.get_outcomes(host) or [] if outcome.has_run]
+        ledger.put(ledger.STARTED)
+        ledger.put(ledger.CHANGED)
+        events = hooks.events_of(masking.without_secrets(outcomes, variables, self._loader))
+        if variables.get("__pve_planning"):
+            events.append(event(RUN_SUCCEEDED, host))
+        self.deliver(events, variables)
+        return True
 
     def _record_hook(self, variables: dict[str, Any]) -> bool:
         """After a failure, no later task runs, so the end of the run is recorded, too."""

@@ -17,6 +17,7 @@ from ..plugin_utils.common import repeats
 from ..plugin_utils.common.turns import TakesTurns
 from ..plugin_utils.history.actions import Recorded
 from ..plugin_utils.history.steps import RecordsSteps
+from ..plugin_utils.hooks import host_facts
 from ..plugin_utils.phases import hints, tracking
 from ..plugin_utils.phases.context import Data, Run
 from ..plugin_utils.phases.model import Call, Step
@@ -133,7 +134,9 @@ class ActionModule(RecordsSteps):
             return {"failed": True, "msg": error.message}
         if not own:
             # see untrusted_results.py
-            return {key: value for key, value in answer.items() if key not in ("ansible_facts", "ansible_stats")}
+            facts = answer.pop("ansible_facts", None)
+            answer.pop("ansible_stats", None)
+            return {**answer, "ansible_facts": host_facts.select(facts)} if module == host_facts.MODULE else answer
         return hints.with_variables(step.module, call.arguments, answer)
 
     def _with_defaults(self, module: str, arguments: dict[str, Any]) -> dict[str, Any]:

@@ -19,19 +19,22 @@ requirements:
 
 import time
 from collections import Counter
+from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
+from ..module_utils.node.private_paths import PrivatePaths
 from ..plugin_utils.common import ledger
 from ..plugin_utils.common.task_output import STEP, ends_loop, task_of, title, values_of
 from ..plugin_utils.history.steps import count_rescues
-from ..plugin_utils.hooks import definitions, journal, results
+from ..plugin_utils.hooks import definitions, journal, private_files, results
 from ..plugin_utils.hooks.facts import PreviewedFacts
 from ..plugin_utils.hooks.inputs import Tracer
 from ..plugin_utils.hooks.journal import CHANGED, FAILED, UNPREDICTED, Definition, Inputs, Outcome
 
-# As compare.yml sets it for the tasks that do not handle their own failures
+# As previewed.yml sets it for the tasks that do not handle their own failures
 _FAILURES_ARE_LINES = "{{ __pve_hook is defined }}"
 
 
@@ -48,6 +51,9 @@ class CallbackModule(CallbackBase):
         journal.announce_observer()
         self.outcomes: list[Outcome] = []
         self.secret_names: set[str] = set()
+        # by host and variable, the checksum of what a task has derived it from besides a secret
+        self.derived: dict[tuple[str, str], str] = {}
+        self.made_private: set[str] = set()
         self.predicted: Counter[str] = Counter()
         self.number = 0
         self.play: Any = None
@@ -64,12 +70,37 @@ class CallbackModule(CallbackBase):
         self.task, self.hook, self.items = task, definitions.hook_of(task), {}
         self._keep_preview_apart()
         if self._reads_outcomes(task):
-            journal.put_outcomes(self.outcomes)
+            journal.put_outcomes([self._conceal_if_made_private(outcome) for outcome in self.outcomes])
             self.outcomes, self.hook = [], {}
         elif self.hook:
             self.number += 1
-            texts, sources = definitions.texts(task), list(definitions.sources(task))
-            journal.put_definition(Definition(self.number, texts, sources, sorted(self.secret_names)))
+            journal.put_definition(self._define(task))
+
+    def _define(self, task: Any) -> Definition:
+        is_own_tolerance = isinstance(task.ignore_errors, str) and task.ignore_errors != _FAILURES_ARE_LINES
+        return Definition(
+            self.number,
+            definitions.texts(task),
+            list(definitions.sources(task)),
+            sorted(self.secret_names),
+            module=definitions.module_of(task),
+            delegate=str(task.delegate_to or ""),
+            has_templates=definitions.has_templates(task),
+            paths=definitions.paths(task),
+            made_private=sorted(self.made_private),
+            controls=definitions.controls(task),
+            tolerance=str(task.ignore_errors) if is_own_tolerance else "",
+            leaves_check_mode=definitions.leaves_check_mode(task),
+            sets=definitions.effects(task),
+            changed_hosts=sorted({outcome.host for outcome in self.outcomes}),
+        )
+
+    def _conceal_if_made_private(self, outcome: Outcome) -> Outcome:
+        """A later task may restrict the mode of a file."""
+        if not any(map(PrivatePaths(self.made_private).covers_by_name, outcome.paths)):
+            return outcome
+        empty: dict[str, list[str]] = {title: [] for title in outcome.new}
+        return replace(outcome, private=True, needs_values=True, old=empty, new=empty)
 
     def v2_playbook_on_handler_task_start(self, task: Any) -> None:
         self.v2_playbook_on_task_start(task, is_conditional=False)
@@ -106,23 +137,25 @@ class CallbackModule(CallbackBase):
             return
         if values_of(result).get("changed"):
             self._add(result, CHANGED, _item(result))
-        elif any(results.lacks_check_mode(item.result) for item in self.items.get(_host(result), ())):
+        elif self._is_held(result) or any(results.lacks_check_mode(item.result) for item in self._rounds(result)):
             self._add(result, UNPREDICTED, _item(result))
         self._remember_secrets(result)
 
     def v2_runner_on_skipped(self, result: Any) -> None:
-        if self.hook and self._lacks_check_mode(result):
+        if self.hook and (self._is_held(result) or self._lacks_check_mode(result)):
             self._add(result, UNPREDICTED, _item(result, skipped=True))
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         if not self.hook:
             return
-        # compare.yml has a rescue of its own
+        # previewed.yml has a rescue of its own
         rescued = count_rescues(self.task) > (1 if self.hook["preview"] else 0)
         ignored = ignore_errors and self.task.ignore_errors != _FAILURES_ARE_LINES
         excused = self.hook["preview"] and self._needs_real_run(result)
         if excused or not ignored or values_of(result).get("changed"):
             self._add(result, FAILED, _item(result, failed=True), fatal=not (rescued or ignored or excused))
+            if self.hook["preview"]:
+                self.outcomes[-1].ends_hook = not (ignore_errors or rescued)
         self._remember_secrets(result)
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
@@ -138,9 +171,30 @@ class CallbackModule(CallbackBase):
         rounds = self.items.get(_host(result)) or [_item(result, skipped=True)]
         return any(results.lacks_check_mode(item.result) for item in rounds)
 
-    def _is_hidden(self, result: Any) -> bool:
-        rounds = [values_of(result), *(item.result for item in self.items.get(_host(result), ()))]
-        return any("censored" in told for told in rounds) or self._inputs(result).secret
+    def _is_held(self, result: Any) -> bool:
+        traced = journal.get_inputs(_host(result), self.number)
+        return bool(traced and traced.held)
+
+    def _rounds(self, result: Any) -> list[results.Item]:
+        return self.items.get(_host(result)) or [_item(result)]
+
+    def _has_no_log(self, result: Any) -> bool:
+        return any("censored" in told for told in (values_of(result), *(item.result for item in self._rounds(result))))
+
+    def _touches(self, result: Any, test: Callable[[str, private_files.Arguments, PrivatePaths], bool]) -> bool:
+        """Return whether any of its rounds passes a test for private files."""
+        for item in self._rounds(result):
+            private = journal.get_private_paths(item.delegate or _host(result), self.made_private)
+            if "skip_reason" not in item.result and test(definitions.module_of(self.task), item.arguments, private):
+                return True
+        return False
+
+    def _checksum_values(self, result: Any, traced: Inputs) -> str:
+        """With no_log, any of them may be the secret, unless one is known to be."""
+        if self._has_no_log(result) and not traced.secret:
+            return results.checksum(traced.public_keys)
+        derived = [self.derived.get((_host(result), name)) for name in traced.names]
+        return results.checksum([traced.values, *filter(None, derived)])
 
     def _inputs(self, result: Any) -> Inputs:
         """No worker has traced a task that sets C(diff) itself."""
@@ -151,9 +205,17 @@ class CallbackModule(CallbackBase):
         return Tracer(journal.get_definition(), variables, self.play.get_loader()).trace()
 
     def _remember_secrets(self, result: Any) -> None:
-        names = definitions.names_set_by(self.task)
-        if (names or definitions.module_of(self.task) == "include_vars") and self._is_hidden(result):
-            self.secret_names.update(names, self._inputs(result).secret_names)
+        names, module = definitions.names_set_by(self.task), definitions.module_of(self.task)
+        for item in self._rounds(result):
+            self.made_private.update(private_files.list_made_private(module, item.arguments))
+        if not (names or module == "include_vars"):
+            return
+        traced = self._inputs(result)
+        has_read = self.task.register and self._touches(result, private_files.may_read)
+        if has_read or traced.secret or self._has_no_log(result):
+            self.secret_names.update(names, traced.secret_names)
+            checksum = self._checksum_values(result, traced)
+            self.derived |= {(_host(result), name): checksum for name in names}
 
     def _add(self, result: Any, state: str, whole: results.Item, *, fatal: bool = False) -> None:
         host, hook, task = _host(result), self.hook, self.task
@@ -165,17 +227,36 @@ class CallbackModule(CallbackBase):
         if not hook["preview"] and (simulated or state == UNPREDICTED):
             return
         outcome = Outcome(host, hook["step"], hook["text"], hook["name"], title(task), state, int(time.time()))
-        outcome.fatal, outcome.hidden = fatal, self._is_hidden(result)
-        written = [task.action, task.args, task.loop, task.delegate_to]
-        files = self._inputs(result).files
-        outcome.checksums["checksum"] = results.checksum(written, files)
-        if not outcome.hidden:
-            looped = ends_loop(result) and host in self.items
-            items = self.items[host] if looped else [whole]
-            results.add_details(outcome, items, looped=looped, has_sources=bool(files))
-        if hook["preview"] and state == CHANGED and not simulated:
-            outcome.reason = "It has run already, because it has check_mode: false."
+        outcome.fatal = fatal
+        self._describe(outcome, result, whole)
+        if hook["preview"] and values_of(result).get("changed") and not simulated:
+            outcome.has_run = True
+            journal.mark_changed(journal.PREVIEW)
         self.outcomes.append(outcome)
+
+    def _describe(self, outcome: Outcome, result: Any, whole: results.Item) -> None:
+        """Add what an approval covers, and as much of it as the plan may show."""
+        task, traced, module = self.task, self._inputs(result), definitions.module_of(self.task)
+        outcome.hidden = traced.secret or self._has_no_log(result)
+        outcome.private = outcome.state == CHANGED and self._touches(result, private_files.has_private_diff)
+        outcome.checksums["checksum"] = results.checksum(
+            [task.action, task.args, task.loop, task.delegate_to], traced.files
+        )
+        outcome.values, outcome.public_keys = self._checksum_values(result, traced), list(traced.public_keys)
+        lacks_diff = outcome.state != CHANGED and bool(traced.files)
+        outcome.needs_values = outcome.hidden or outcome.private or lacks_diff or bool(traced.held)
+        if traced.held:
+            outcome.reason = traced.held
+        elif not outcome.hidden:
+            looped = ends_loop(result) and outcome.host in self.items
+            items = self.items[outcome.host] if looped else [whole]
+            results.add_details(outcome, items, looped=looped, has_sources=bool(traced.files))
+            outcome.paths = [path for item in items for path in private_files.list_contents(module, item.arguments)]
+            outcome.lacks_fact = results.lacks_fact(
+                outcome.reason, [*definitions.texts(task), *definitions.controls(task)]
+            )
+        if self._has_no_log(result):
+            outcome.public_keys = []
 
     def _count_prediction(self, result: Any, *, simulated: bool) -> None:
         """Ansible's statistics count it as a change."""
@@ -199,4 +280,5 @@ def _item(result: Any, **state: bool) -> results.Item:
     # no_log hides why a task was skipped, but its keywords are only templated once its condition holds
     if "censored" in told and not isinstance(task.diff, bool):
         told["skip_reason"] = "condition"
-    return results.Item(task.args, told, str(task.delegate_to or ""))
+    keywords = [value for value in (task.become_user, task.environment) if value not in (None, "root", {}, [], [{}])]
+    return results.Item(task.args, told, str(task.delegate_to or ""), keywords)

@@ -25,9 +25,10 @@ options:
       - V(health), added in 0.6.0, looks at the node's guests and lists their storages, which may wake sleeping disks.
         It also finds out why a storage is inactive.
       - V(strays), added in 0.7.0, looks for guests that run on the node without their configuration.
+      - V(private_paths), added in 0.7.0, searches the system's directories for files that not all users may read.
     type: list
     elements: str
-    choices: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api, health, strays]
+    choices: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api, health, strays, private_paths]
     default: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api]
   packages:
     description: Debian packages whose versions to return.
@@ -460,6 +461,12 @@ node:
       type: list
       elements: dict
       version_added: 0.7.0
+    private_paths:
+      description:
+        - The C(paths) of the files and directories that not all users may read, or that were not searched, and the targets of the
+          symbolic C(links) to directories. With V(private_paths).
+      type: dict
+      version_added: 0.7.0
 """
 
 import functools
@@ -570,6 +577,10 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
         node |= _health(machine, node)
     if "strays" in asked and machine.has_proxmox:
         node["strays"] = _list_strays(machine)
+    if "private_paths" in asked:
+        from ..module_utils.node import private_paths
+
+        node["private_paths"] = vars(private_paths.read(machine))
     return {"changed": False, "node": node}
 
 
@@ -608,7 +619,7 @@ def main() -> None:
             "gather": {
                 "type": "list",
                 "elements": "str",
-                "choices": [*PARTS, "health", "strays"],
+                "choices": [*PARTS, "health", "strays", "private_paths"],
                 "default": PARTS,
             },
             "packages": {"type": "list", "elements": "str", "default": []},

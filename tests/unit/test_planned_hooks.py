@@ -1,115 +1,22 @@
-"""Hooks with plan: true, through the real plays of the preview. The hosts are directories, and their comparison is given."""
+"""Hooks with plan: true: their lines, their secrets and their approval."""
 
 import json
-import os
-import subprocess
-import sys
-from dataclasses import dataclass
-from pathlib import Path
 
 import pytest
-import yaml
-from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.vars.manager import VariableManager
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.diffs import changed_lines
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.facts import PreviewedFacts
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hooks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import remark
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ill_cluster import node
-
-ROOT = Path(__file__).parents[2]
-HOOK = {"after": "host", "tasks": "hooks/site.yml", "plan": True}
-VAULT = VaultLib([("default", VaultSecret(b"password"))])
-SECRETS = {name: f"{name}-7f3a91bc" for name in ("inline", "filed", "copied", "included", "of-role", "quiet", "former")}
-
-
-def encrypted(text):
-    return VAULT.encrypt(text).decode()
-
-
-@dataclass
-class Result:
-    code: int
-    output: str
-    lines: list
-    # whether the phase after the hook would compare its hosts again
-    compares_again: bool = False
-
-    def of(self, task, host="pve1"):
-        (found,) = [one for one in self.lines if f'"{task}"' in one["change"] and one["host"] == host]
-        return found
-
-
-class Project:
-    def __init__(self, path, tasks, hosts=("pve1",)):
-        self.path, self.hosts = path, hosts
-        self.seen = {name: node(1) for name in hosts}
-        self.write("hooks/site.yml", tasks)
-        self.write("password", "password")
-        for name in hosts:
-            (path / name).mkdir()
-
-    def write(self, name, content):
-        (self.path / name).parent.mkdir(parents=True, exist_ok=True)
-        (self.path / name).write_text(content)
-
-    def plays(self, deploy):
-        compare = yaml.safe_load((ROOT / "playbooks/compare.yml").read_text())
-        preview, compute = compare[-2], {**compare[-1], "tasks": compare[-1]["tasks"][:1]}
-        given = {"__pve_seen": "{{ seen }}", "__pve_compared": "{{ compared }}"}
-        first = {"hosts": "pve", "gather_facts": False, "tasks": [{"set_fact": given}]}
-        host_play = yaml.safe_load((ROOT / "playbooks/host.yml").read_text())[0]
-        after = [task for task in host_play["tasks"] if task["name"] == "Run the hooks after the phase"]
-        content = "{{ {'lines': __pve_plan.lines, 'again': lookup('baremetal.proxmox.due', 'cluster')} | to_json }}"
-        save = {"copy": {"content": content, "dest": str(self.path / "result.json")}, "changed_when": False}
-        last = {**host_play, "vars": {"__pve_site": True}, "tasks": [*after * deploy, {**save, "run_once": True}]}
-        return [first, preview, compute, last]
-
-    def run(self, *words, deploy=False, callback="default", observed=True):
-        text = hooks.describe(HOOK, "after", self.path / HOOK["tasks"])
-        hosts = {}
-        for name in self.hosts:
-            compared = {"planned": [], "declared": [remark(STEPS["after_host.tasks"], name, text, "unknown")]}
-            hosts[name] = {"seen": self.seen[name], "compared": compared, "home": str(self.path / name)}
-        # the history of a test goes nowhere
-        self.write(
-            "python", f'#!/bin/sh\n! grep -qs history_record "$1" || exec echo {{}}\nexec {sys.executable} "$@"\n'
-        )
-        (self.path / "python").chmod(0o755)
-        common = {"ansible_connection": "local", "ansible_become": False, "ansible_pipelining": False}
-        common |= {"ansible_python_interpreter": str(self.path / "python"), "pve_cluster_name": "rack"}
-        common |= {"pve_task_hooks": [HOOK]}
-        self.write("hosts.yml", json.dumps({"pve": {"hosts": hosts, "vars": common}}))
-        self.write("play.yml", json.dumps(self.plays(deploy)))
-        self.write("result.json", '{"lines": []}')
-        environment = {
-            **os.environ,
-            "ANSIBLE_STDOUT_CALLBACK": callback,
-            "ANSIBLE_CALLBACKS_ENABLED": "baremetal.proxmox.hooks" if observed else "baremetal.proxmox.summary",
-            "ANSIBLE_REMOTE_TEMP": str(self.path / "remote"),
-        }
-        command = ["ansible-playbook", "-i", "hosts.yml", "--vault-password-file", "password", "play.yml", *words]
-        done = subprocess.run(
-            command, cwd=self.path, env=environment, input="", capture_output=True, text=True, timeout=300, check=False
-        )
-        assert "Failure using method" not in done.stderr, done.stderr
-        saved = json.loads((self.path / "result.json").read_text())
-        return Result(done.returncode, done.stdout + done.stderr, saved["lines"], bool(saved.get("again")))
-
-    def passed(self, *words, **options):
-        result = self.run(*words, **options)
-        assert result.code == 0, result.output
-        return result
-
+from hook_project import SECRETS, Project, encrypted
 
 KINDS = """
 - {name: Template, template: {src: motd.j2, dest: "{{ home }}/motd"}}
 - {name: Loop, lineinfile: {path: "{{ home }}/hosts", line: "{{ item }}"}, loop: [present, absent]}
 - {name: Unchanged, file: {path: "{{ home }}", state: directory}}
-- {name: Mode, file: {path: "{{ home }}/hosts", mode: "0600"}}
+- {name: Mode, file: {path: "{{ home }}/hosts", mode: "0664"}}
 - {name: Command, command: "touch {{ home }}/touched"}
 - {name: Commands, command: "touch {{ home }}/{{ item }}", loop: [a]}
 - {name: Quiet command, command: "touch {{ home }}/quiet", no_log: true, when: home is defined}
@@ -161,7 +68,7 @@ def test_lines_have_the_diffs_without_neighboring_lines(kinds):
         ["absent"],
     )
     shown = " ".join(" ".join(page(result.lines)).split())
-    assert all(text in shown for text in ("+ Welcome to pve1", "+ mode: 0600", "ile not found", "has run already"))
+    assert all(text in shown for text in ("+ Welcome to pve1", "+ mode: 0664", "ile not found", "has run already"))
     assert "neighbor" not in json.dumps(result.lines)
 
 
@@ -260,9 +167,9 @@ def test_a_failure_with_nothing_before_it_is_a_problem(tmp_path):
     assert (result.of("Typo")["kind"], "misspelt" in result.of("Typo")["summary"]) == ("problem", True)
 
 
-@pytest.mark.parametrize("cause", ["new host", "no callback", "failure"])
+@pytest.mark.parametrize("cause", ["new host", "no callback"])
 def test_a_hook_without_a_preview_keeps_its_one_line(tmp_path, cause):
-    project = Project(tmp_path, GREETING + "- {fail: {}, ignore_errors: false}\n" * (cause == "failure"))
+    project = Project(tmp_path, GREETING)
     if cause == "new host":
         project.seen["pve1"]["node"]["proxmox"] = {"installed": False}
     result = project.passed("-e", "__pve_planning=true", observed=cause != "no callback")

@@ -34,7 +34,7 @@ HARMLESS = {
     ),
     *("node_info", "node_facts", "node_probe", "usage_info", "pbs_info", "storage_pbs_info", "cluster_join_info"),
     *("planned_changes", "preflight_verdict", "firewall_confirm", "pbs_backup_info", "access_info", ""),
-    *("history_info", "history_record", "resources_info"),
+    *("history_info", "history_record", "resources_info", "setup"),
 }
 # Modules that can write, with options that only read. The report is a file on the controller and in its archive.
 QUESTIONS = {"backup_server.mounted", "gateways.monitors", "release.remaining", "templates.converted", "report.files"}

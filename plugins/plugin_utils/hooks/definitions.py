@@ -10,16 +10,24 @@ import os
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.parsing.mod_args import FREEFORM_ACTIONS
+from ansible.playbook.handler import Handler
 from ansible.playbook.task import Task
 
 from ..validation.raw import is_vaulted
+from . import private_files
 from .vaults import is_vault, texts_in
 
 _SOURCES = ("src", "file", "dir")
+FREE_FORM = ("_raw_params", "_variable_params")
 # Their free-form argument names a file
 _READ_A_FILE = ("include_vars", "script")
 # The tracer takes this name for a secret
 _ENCRYPTED = "{{ vault_value }}"
+# Names that no user gives to a variable. They stand for the effects of a task on later tasks, and on handlers.
+_REACHED, _NOTIFIED = "_task_is_reached", "_handler_is_notified"
+_END_A_HOOK = ("assert", "fail", "meta")
 
 
 def hook_of(task: Task) -> Mapping[str, Any]:
@@ -34,15 +42,49 @@ def module_of(task: Task) -> str:
 
 def texts(task: Task) -> list[str]:
     """Return the texts of its arguments, and of its own loop and those that have included it."""
-    values = [task.args, task.loop]
-    paths = [task.get_path().rpartition(":")[0], hook_of(task)["tasks"]]
+    values = [task.args, task.loop, task.environment]
+    files = [task.get_path().rpartition(":")[0], hook_of(task)["tasks"]]
     include = task.get_first_parent_include()
     while include is not None and hook_of(include):
         values.append(include.loop)
-        paths += _files_of(include)
+        files += _files_of(include)
         include = include.get_first_parent_include()
-    encrypted = is_vaulted(values) or any(map(is_vault, paths))
+    encrypted = is_vaulted(values) or any(map(is_vault, files))
     return [*texts_in(values), *([_ENCRYPTED] if encrypted else [])]
+
+
+def controls(task: Task) -> list[str]:
+    """Return the texts that decide whether it runs, and in which mode: its own, and those of the tasks that have included it."""
+    conditions, values = [_REACHED, *task.when], [task.check_mode, task.delegate_to]
+    if isinstance(task, Handler):
+        conditions.append(_NOTIFIED)
+    include = task.get_first_parent_include()
+    while include is not None and hook_of(include):
+        conditions += include.when
+        values.append(include.args)
+        include = include.get_first_parent_include()
+    return [*(f"{{{{ {condition} }}}}" for condition in texts_in(conditions)), *texts_in(values)]
+
+
+def leaves_check_mode(task: Task) -> bool:
+    """A template may be false."""
+    return not boolean(task.check_mode, strict=False)
+
+
+def paths(task: Task) -> dict[str, object]:
+    """Return the arguments that name files or their mode. All of them may be one template."""
+    names = private_files.ARGUMENTS if task.action in FREEFORM_ACTIONS else (*private_files.ARGUMENTS, *FREE_FORM)
+    return {name: task.args[name] for name in names if name in task.args}
+
+
+def effects(task: Task) -> list[str]:
+    """Return the names by which later tasks depend on it."""
+    names = names_set_by(task)
+    if module_of(task) in _END_A_HOOK:
+        names.append(_REACHED)
+    if task.notify:
+        names.append(_NOTIFIED)
+    return names
 
 
 def _files_of(include: Task) -> Iterator[str]:
@@ -70,3 +112,8 @@ def names_set_by(task: Task) -> list[str]:
     if module_of(task) == "include_vars":
         names.append(task.args.get("name"))
     return [str(name) for name in names if name]
+
+
+def has_templates(task: Task) -> bool:
+    """Return whether Ansible templates the files that it names."""
+    return "template" in module_of(task) or module_of(task) == "include_vars" or task.loop_with == "template"

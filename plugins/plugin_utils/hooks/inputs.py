@@ -2,13 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether a task uses a secret. Its variables and files are followed by name, so a hashed or encoded secret counts, too."""
+"""What a task reads. Its variables and files are followed by name, so a hashed or encoded secret counts, too."""
 
 from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterator, Mapping
+import stat
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -16,10 +17,13 @@ from ansible import template
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
-from ..common.findings import looks_secret
 from ..validation.raw import is_vaulted
+from . import secrets
+from .definitions import FREE_FORM
 from .journal import Definition, Inputs
-from .vaults import is_vault, texts_in, vaulted_variables
+from .results import checksum
+from .values import Values
+from .vaults import is_vault, templates_in, texts_in, vaulted_variables
 
 _EXPRESSION = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.DOTALL)
 _WORD = re.compile(r"[A-Za-z_]\w*")
@@ -30,6 +34,8 @@ _STRING_OR_PUNCTUATION = re.compile(r"""'[^']*'|"[^"]*"|[][(){},]""")
 _ALL_VARIABLES = ("hostvars", "vars")
 # Filters and lookups
 _OF_SECRETS = ("password_hash", "unvault", "hashi_vault")
+_READ_A_TEMPLATE = frozenset(("template", "include", "import", "extends"))
+_OMITTED = "(omitted)"
 _LARGEST_TEMPLATE = 1 << 20
 
 
@@ -47,11 +53,36 @@ def _terms_of_file_lookups(expression: str) -> Iterator[str]:
             depth += (token[0] in ("(", "[", "{")) - (token[0] in (")", "]", "}"))
 
 
+def render(source: object, variables: Mapping[str, Any], loader: DataLoader) -> object:
+    """Template a value that the user has written. Raises AnsibleError."""
+    if not isinstance(source, str) or ("{{" not in source and "{%" not in source):
+        return source
+    templar = template.Templar(loader=loader, variables=variables)
+    return templar.template(getattr(template, "trust_as_template", str)(source))
+
+
+def render_arguments(
+    written: Mapping[str, object], variables: Mapping[str, Any], loader: DataLoader
+) -> dict[str, object]:
+    """Return them without those that are omitted. Raises AnsibleError."""
+    arguments: dict[str, object] = {}
+    for name, value in written.items():
+        # each release of Ansible treats the real one in another way
+        rendered = render(value, {**variables, "omit": _OMITTED}, loader) if value is not None else _OMITTED
+        if name in FREE_FORM and isinstance(rendered, Mapping):
+            arguments |= rendered
+        elif rendered != _OMITTED:
+            arguments[name] = rendered
+    return arguments
+
+
 class Tracer:
     def __init__(self, definition: Definition, variables: Mapping[str, Any], loader: DataLoader) -> None:
         self._definition, self._variables, self._loader = definition, variables, loader
         self._secret_names = {*definition.secret_names, *vaulted_variables(variables, loader)}
-        self._texts = list(definition.texts)
+        self._texts: list[str] = []
+        self._values: Values | None = None
+        self._suspects: set[str] = set()
         self._followed = set(_ALL_VARIABLES)
         self._other_hosts: list[Mapping[str, Any]] = []
         self._files: dict[str, None] = {}
@@ -59,7 +90,23 @@ class Tracer:
         self._secret = False
 
     def trace(self) -> Inputs:
-        for source in self._definition.sources:
+        self._values = values = Values(self._secret_names, self._rendered)
+        sources = self._follow(self._definition.texts, self._definition.sources)
+        secret = self._secret or values.has_secret or bool(self._suspects - values.harmless_names)
+        keys = secrets.list_ssh_keys([*self._definition.texts, *texts_in(values.covered)])
+        names = list(self._names_in_vaults())
+        covered = [checksum(values.covered)]
+        return Inputs(self._definition.number, secret, sources, names, sorted(self._followed), covered, keys)
+
+    def list_names(self, texts: Iterable[str], sources: Iterable[str] = ()) -> set[str]:
+        """Return all names that these texts and files lead to. Only the names of files are templated for that."""
+        self._follow(texts, sources)
+        return self._followed
+
+    def _follow(self, texts: Iterable[str], names: Iterable[str]) -> list[str]:
+        """Return the files that C(names) stand for."""
+        self._texts += texts
+        for source in names:
             for text in self._rendered(source):
                 # the name of a script is followed by its arguments
                 for path in list(self._find(text)) or self._find(text.partition(" ")[0]):
@@ -69,7 +116,7 @@ class Tracer:
         while self._texts:
             for expression in _EXPRESSION.findall(self._texts.pop()):
                 self._follow_expression(expression)
-        return Inputs(self._definition.number, self._secret, sources, list(self._names_in_vaults()))
+        return sources
 
     def _follow_expression(self, expression: str) -> None:
         words = _WORD.findall(expression)
@@ -80,15 +127,21 @@ class Tracer:
             if word not in self._followed:
                 self._followed.add(word)
                 self._follow_name(word)
-        names = _QUOTED.findall(expression)
+        names, is_template = _QUOTED.findall(expression), not _READ_A_TEMPLATE.isdisjoint(words)
+        if self._values:
+            self._values.add_references(expression, self._variables)
+            for name in os.environ.keys() & names if "env" in words else ():
+                self._values.add(f"${name}", name, os.environ[name])
         for term in _terms_of_file_lookups(expression):
             # a name that only the template knows may be that of an encrypted file
             rendered = self._rendered(f"{{{{ {term} }}}}")
             self._secret = self._secret or not rendered
-            names += rendered
+            for name in rendered:
+                for path in self._find(name):
+                    self._follow_file(path, is_template=is_template, is_looked_up=True)
         for name in names:
             for path in self._find(name):
-                self._follow_file(path)
+                self._follow_file(path, is_template=is_template)
 
     def _add_other_hosts(self) -> None:
         """All names have to be followed again."""
@@ -99,16 +152,24 @@ class Tracer:
 
     def _follow_name(self, name: str) -> None:
         value = [variables.get(name) for variables in (self._variables, *self._other_hosts)]
-        if name in self._secret_names or name in _OF_SECRETS or looks_secret(name) or is_vaulted(value):
+        if name in self._secret_names or name in _OF_SECRETS or is_vaulted(value):
             self._secret = True
-        else:
-            self._texts += texts_in(value)
+        # a mapping has a method of that name
+        if secrets.is_secret_name(name) and name != "keys":
+            self._suspects.add(name)
+        if name in self._secret_names or (secrets.is_secret_name(name) and not secrets.may_name_public_keys(name)):
+            return
+        self._texts += templates_in(value)
+        for number, other in enumerate(value[1:]):
+            if self._values and other is not None:
+                self._values.add(f"{name} of host {number}", name, other)
 
     def _follow_source(self, path: Path) -> None:
         for file in sorted(path.rglob("*")) if path.is_dir() else [path]:
-            self._follow_file(file)
+            self._follow_file(file, is_template=self._definition.has_templates or file.suffix == ".j2")
 
-    def _follow_file(self, file: Path) -> None:
+    def _follow_file(self, file: Path, *, is_template: bool, is_looked_up: bool = False) -> None:
+        """Any other file may have been fetched from a host, so no expression in it is evaluated."""
         path = str(file)
         if path in self._files or not os.path.isfile(path) or not os.access(path, os.R_OK):
             return
@@ -118,8 +179,18 @@ class Tracer:
             self._vaults.append(path)
         elif file.stat().st_size <= _LARGEST_TEMPLATE:
             text = file.read_text(encoding="utf-8", errors="replace")
-            self._secret = self._secret or "$ANSIBLE_VAULT;" in text
-            self._texts.append(text)
+            # the mode of the project's own files depends on the umask of its checkout
+            is_private = is_looked_up and not file.stat().st_mode & (stat.S_IRGRP | stat.S_IROTH)
+            if (
+                "$ANSIBLE_VAULT;" in text
+                or secrets.has_private_key(text)
+                or (is_private and not secrets.is_public(text))
+            ):
+                self._secret = True
+            elif self._values and (is_looked_up or secrets.is_public(text)):
+                self._values.covered[f"file {file.name} {checksum(text)}"] = secrets.list_ssh_keys([text])
+            if is_template:
+                self._texts.append(text)
 
     def _find(self, name: str) -> Iterator[Path]:
         """Yield all places where Ansible may look, because each action has its own order."""
@@ -132,11 +203,8 @@ class Tracer:
                     yield path
 
     def _rendered(self, source: str) -> list[str]:
-        if "{{" not in source and "{%" not in source:
-            return [source]
-        templar = template.Templar(loader=self._loader, variables=self._variables)
         try:
-            return list(texts_in(templar.template(getattr(template, "trust_as_template", str)(source))))
+            return list(texts_in(render(source, self._variables, self._loader)))
         except AnsibleError:
             return []
 

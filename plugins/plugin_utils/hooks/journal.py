@@ -10,13 +10,16 @@ Only a callback sees the results of the user's tasks, and only a worker has thei
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from urllib.parse import quote
 
+from ...module_utils.node.private_paths import PrivatePaths
 from ..common import ledger
 
 CHANGED, UNPREDICTED, FAILED = "changed", "unpredicted", "failed"
+# For C(mark_changed), in place of a step
+PREVIEW = "preview"
 _OBSERVED, _TASK, _OUTCOMES = "hooks-observed", "hook-task", "hook-outcomes"
 
 
@@ -26,22 +29,51 @@ class Definition:
 
     C(number) counts the tasks of a run. C(texts): all in which its values can come from a template. C(sources): the files that it
     names, which may be templates. C(secret_names): the variables that earlier tasks have derived from a secret.
+    C(has_templates): its sources are. C(paths): the arguments that name files or their mode.
+    C(made_private): the paths that earlier tasks have made private.
+    C(controls): the texts that decide whether and how it runs. C(tolerance): its own C(ignore_errors). C(sets): its variables.
+    C(changed_hosts): those on which an earlier task may change something.
     """
 
     number: int = 0
     texts: Sequence[str] = ()
     sources: Sequence[str] = ()
     secret_names: Sequence[str] = ()
+    module: str = ""
+    delegate: str = ""
+    has_templates: bool = False
+    paths: Mapping[str, object] = field(default_factory=dict)
+    made_private: Sequence[str] = ()
+    controls: Sequence[str] = ()
+    tolerance: str = ""
+    leaves_check_mode: bool = False
+    sets: Sequence[str] = ()
+    changed_hosts: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
 class Inputs:
-    """What the task C(number) reads on one host. C(secret_names): the variables in its encrypted files."""
+    """What the task C(number) reads on one host. C(secret_names): the variables in its encrypted files.
+
+    C(names): all that it refers to. C(values): checksums of those that are no secrets. C(held): why it does not run.
+    """
 
     number: int = 0
     secret: bool = False
     files: Sequence[str] = ()
     secret_names: Sequence[str] = ()
+    names: Sequence[str] = ()
+    values: Sequence[str] = ()
+    public_keys: Sequence[str] = ()
+    held: str = ""
+
+    def merge(self, other: Inputs) -> Inputs:
+        """Return the inputs of two items of a loop."""
+        names = ("files", "secret_names", "names", "values", "public_keys")
+        lists = [sorted({*getattr(self, name), *getattr(other, name)}) for name in names]
+        files, secret_names, used, values, keys = lists
+        secret, held = self.secret or other.secret, self.held or other.held
+        return Inputs(self.number, secret, files, secret_names, used, values, keys, held)
 
 
 @dataclass
@@ -50,6 +82,10 @@ class Outcome:
 
     C(hook): the hook's own line in a plan. C(old) and C(new): the lines that differ, by path. C(checksums) stand for the rest of
     the task. C(fatal): the hook handles no such failure. C(hidden): it has no_log or uses a secret.
+    C(private): its C(paths) have content that is not for all users. C(values): the checksum of its variables.
+    C(needs_values): neither its diff nor its arguments tell them.
+    C(has_run): the preview has really run it. C(ends_hook): the later tasks of its hook were not previewed.
+    C(lacks_fact): it has failed for a fact that no change can define.
     """
 
     host: str
@@ -65,6 +101,14 @@ class Outcome:
     old: dict[str, list[str]] = field(default_factory=dict)
     new: dict[str, list[str]] = field(default_factory=dict)
     checksums: dict[str, str] = field(default_factory=dict)
+    private: bool = False
+    paths: list[str] = field(default_factory=list)
+    values: str = ""
+    needs_values: bool = False
+    public_keys: list[str] = field(default_factory=list)
+    has_run: bool = False
+    ends_hook: bool = False
+    lacks_fact: bool = False
 
 
 def announce_observer() -> None:
@@ -76,25 +120,48 @@ def is_observed() -> bool:
 
 
 def put_definition(definition: Definition) -> None:
-    ledger.put(_TASK, json.dumps(asdict(definition)))
+    ledger.put(_TASK, json.dumps(asdict(definition), default=str))
 
 
 def get_definition() -> Definition:
     return Definition(**json.loads(ledger.get(_TASK) or "{}"))
 
 
-def _inputs_name(host: str) -> str:
-    return f"hook-inputs-{quote(host, safe='')}-"
+def _of_host(subject: str, host: str) -> str:
+    return f"hook-{subject}-{quote(host, safe='')}-"
 
 
-def put_inputs(host: str, inputs: Inputs) -> None:
-    ledger.put(_inputs_name(host), json.dumps(asdict(inputs)))
+def add_inputs(host: str, inputs: Inputs) -> Inputs:
+    """Return those of all items so far."""
+    if earlier := get_inputs(host, inputs.number):
+        inputs = inputs.merge(earlier)
+    ledger.put(_of_host("inputs", host), json.dumps(asdict(inputs)))
+    return inputs
 
 
 def get_inputs(host: str, number: int) -> Inputs | None:
     """Return None if no worker has traced this task."""
-    inputs = Inputs(**json.loads(ledger.get(_inputs_name(host)) or "{}"))
+    inputs = Inputs(**json.loads(ledger.get(_of_host("inputs", host)) or "{}"))
     return inputs if inputs.number == number else None
+
+
+def put_private_paths(host: str, private: PrivatePaths) -> None:
+    ledger.put(_of_host("private", host), json.dumps(asdict(private)))
+
+
+def get_private_paths(host: str, further: Iterable[str] = ()) -> PrivatePaths:
+    """On a host that was not searched, all files count as private."""
+    stored = PrivatePaths(**json.loads(ledger.get(_of_host("private", host)) or "{}"))
+    return PrivatePaths({*stored.paths, *further}, stored.links)
+
+
+def add_dependents(host: str, names: Iterable[str]) -> None:
+    ledger.put(_of_host("dependents", host), json.dumps(sorted({*get_dependents(host), *names})))
+
+
+def get_dependents(host: str) -> set[str]:
+    """Return the variables that would be different with --check."""
+    return set(json.loads(ledger.get(_of_host("dependents", host)) or "[]"))
 
 
 def put_outcomes(outcomes: Sequence[Outcome]) -> None:
@@ -116,3 +183,10 @@ def mark_changed(step: str) -> None:
 def has_changed(step: str) -> bool:
     """Return whether a hook of this step has really changed a host."""
     return bool(ledger.get(f"hook-changed-{step}"))
+
+
+def describe_changes() -> str:
+    """Return the last sentence of a refusal."""
+    if has_changed(PREVIEW):
+        return "Only the preview of the hooks has changed something, in tasks that have check_mode: false."
+    return "Nothing was changed."

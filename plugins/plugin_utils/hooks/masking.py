@@ -43,4 +43,4 @@ def _masked(outcome: Outcome, secrets: Collection[str]) -> Outcome:
     if not any(secret in shown for secret in (*secrets, *_MASKS)):
         return replace(outcome, task=task)
     checksums = {"checksum": outcome.checksums["checksum"]}
-    return replace(outcome, task=task, hidden=True, reason="", old={}, new={}, checksums=checksums)
+    return replace(outcome, task=task, hidden=True, reason="", old={}, new={}, checksums=checksums, needs_values=True)

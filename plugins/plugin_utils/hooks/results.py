@@ -14,9 +14,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ..common.findings import looks_secret
-from . import diffs
+from . import diffs, secrets
 from .journal import Outcome
+from .vaults import texts_in
 
 Data = Mapping[str, Any]
 _PATHS = ("dest", "path", "name")
@@ -27,11 +27,15 @@ _DONE = re.compile(r"^skipped, since |, matching (creates|removes) option$")
 
 @dataclass(frozen=True)
 class Item:
-    """One round of a task: its templated arguments, its result, and the host that it is delegated to."""
+    """One round of a task: its templated arguments, its result, and the host that it is delegated to.
+
+    C(keywords): its user and its environment, if it sets any.
+    """
 
     arguments: Data
     result: Data
     delegate: str = ""
+    keywords: Sequence[object] = ()
 
 
 def checksum(value: object, files: Sequence[str] = ()) -> str:
@@ -63,10 +67,12 @@ def add_details(outcome: Outcome, items: Sequence[Item], *, looped: bool, has_so
             continue
         suffix = f" (item {number})" if looped else ""
         arguments = _comparable(item.arguments, has_sources=has_sources)
-        outcome.checksums[f"checksum of the arguments{suffix}"] = checksum([arguments, item.delegate])
+        outcome.checksums[f"checksum of the arguments{suffix}"] = checksum([arguments, item.delegate, *item.keywords])
         if result.get("changed"):
             title = _title(item) + (f" on {item.delegate}" if item.delegate else "") + suffix
-            outcome.old[title], outcome.new[title] = diffs.changed_lines(result.get("diff"))
+            diff = None if outcome.private else result.get("diff")
+            outcome.old[title], outcome.new[title] = diffs.changed_lines(diff)
+        outcome.public_keys = secrets.list_ssh_keys([*outcome.public_keys, *texts_in(arguments)])
         if result.get("failed") and not outcome.reason:
             outcome.reason = " ".join(str(result.get("msg", "")).split())
 
@@ -74,9 +80,11 @@ def add_details(outcome: Outcome, items: Sequence[Item], *, looped: bool, has_so
 def _comparable(arguments: Data, *, has_sources: bool) -> dict[str, object]:
     """Of a file on the controller, only the name counts, because the directory of the project may differ in each job."""
     # Ansible adds its own to those of a module, such as the verbosity and a random temporary directory
-    kept = {
-        name: value for name, value in arguments.items() if not (name.startswith("_ansible_") or looks_secret(name))
-    }
+    kept = {}
+    for name, value in arguments.items():
+        is_secret = secrets.is_secret_name(name) and not secrets.is_public("\n".join(texts_in(value)))
+        if not (name.startswith("_ansible_") or is_secret):
+            kept[name] = value
     for name in kept.keys() & {"src"} if has_sources else ():
         kept[name] = re.sub(r"^.*/(?=.)", "", str(kept[name]))
     for name in kept.keys() & {"cmd", "_raw_params"} if has_sources else ():
@@ -90,3 +98,11 @@ def _title(item: Item) -> str:
         if isinstance(value, str) and (value.startswith("/") or len(value) <= _LONGEST_LABEL):
             return value
     return "changes"
+
+
+def lacks_fact(reason: str, texts: Sequence[str]) -> bool:
+    """Return whether a task has failed for a fact that the host does not have. Local facts come from files."""
+    found = re.search(r"'ansible_(\w+)' is undefined|has no attribute '(\w+)'", reason)
+    if found is None or "local" in found.groups() or found[2] == "ansible_local":
+        return False
+    return bool(found[1]) or any(re.search(rf"""ansible_facts(?:\.|\[['"]){found[2]}\b""", text) for text in texts)

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible import template
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import is_encrypted
 
@@ -45,3 +46,21 @@ def texts_in(value: object) -> Iterator[str]:
             yield from texts_in(item)
     elif isinstance(value, (str, int)) and not isinstance(value, bool):
         yield str(value)
+
+
+def templates_in(value: object) -> Iterator[str]:
+    """Yield the texts that Ansible would template. Those that come from a host are none."""
+    if isinstance(value, Mapping):
+        value = list(value.values())
+    if isinstance(value, (list, tuple)):
+        for item in value:
+            yield from templates_in(item)
+    elif isinstance(value, str) and _is_trusted(value):
+        yield value
+
+
+def _is_trusted(text: str) -> bool:
+    """Since ansible-core 2.19, trusted texts are marked. Before, the others were."""
+    if hasattr(template, "is_trusted_as_template"):
+        return bool(template.is_trusted_as_template(text))
+    return not hasattr(text, "__UNSAFE__")

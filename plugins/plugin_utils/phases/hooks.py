@@ -19,7 +19,9 @@ from .context import Data, Host
 from .model import SITE_PLAYBOOK, Call, Phase, Problem, Unknown, Work
 from .resources import OF_CLUSTER
 
-_OBSERVED = str(Path(__file__).parents[3] / "playbooks/hooks/observed.yml")
+_TASK_FILES = Path(__file__).parents[3] / "playbooks/hooks"
+_OBSERVED, _FACTS = str(_TASK_FILES / "observed.yml"), str(_TASK_FILES / "facts.yml")
+PREVIEWED = str(_TASK_FILES / "previewed.yml")
 
 
 @dataclass(frozen=True)
@@ -88,6 +90,9 @@ def observed(hook: Data, step: str, text: str, file: Path) -> dict[str, object]:
 
 def _work(host: Host, own: Sequence[Data], moment: str, step: str) -> Work:
     files = [hooks.path(hook, host.values.read("inventory_dir").value) for hook in own]
+    if own and not host.run.planning:
+        # at each place, because the phases since the last one may have changed them
+        yield Call(changes=[], item={"file": _FACTS, "has_plan": any(hook.get("plan") for hook in own)})
     for hook, file in zip(own, files, strict=True):
         try:
             text = describe(hook, moment, file)

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.url_secrets import mask_values
+from ..hooks import journal
 from ..phases import guest, guest_system, inner_servers, server_guest
 from ..phases.context import Host
 from ..phases.registry import STEPS
@@ -38,13 +39,12 @@ def beyond(host: Host, lines: Sequence[Line]) -> list[Line]:
 def refusal(host: Host, lines: Sequence[Line]) -> list[str]:
     """The lines of the error, if there is one."""
     extra = beyond(host, lines)
-    heading = f"{VARIABLE}: the approved plan does not have the following. Nothing was changed."
+    heading = f"{VARIABLE}: the approved plan does not have the following. {journal.describe_changes()}"
     if not extra and VARIABLE not in host.run.variables and artifacts.is_of_another_commit(host.run.variables):
         # the checksum of a hook does not cover its roles, files and variables
         extra = [one for one in lines if STEPS[one["id"]].opaque]
-        heading = (
-            "The project has another commit than in the plan, so its hooks may do other things. Nothing was changed."
-        )
+        heading = "The project has another commit than in the plan, so its hooks may do other things."
+        heading += f" {journal.describe_changes()}"
     return [heading, *explained(host, extra, lines), PLAN_AGAIN] if extra else []
 
 

@@ -17,6 +17,7 @@ from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.node import shutdown_record
 from ..cluster.members import is_isolated, select_speakers
 from ..common import awx, repeats
+from ..hooks import journal
 from ..phases import (
     debian,
     guest,
@@ -352,7 +353,8 @@ def plan(host: Host) -> Work:
     # Ansible drops a host whose include fails, in spite of a rescue
     for name in taking_part(run):
         if declared_hooks(run.host(name)) and name not in run.play:
-            yield Problem(f"{name}: pve_task_hooks: a hook cannot be loaded, see the error above. Nothing was changed.")
+            problem = f"{name}: pve_task_hooks: a hook cannot be loaded, see the error above."
+            yield Problem(f"{problem} {journal.describe_changes()}")
             return
     run.planning = True
     lines = collect(run)
@@ -465,6 +467,8 @@ def verdict(host: Host) -> Work:
     elif host.values.get("pve_plan_fail") and set(kinds) - {"unknown"}:
         problems = f" and {kinds.count('problem')} problems" if "problem" in kinds else ""
         yield Problem(f"The plan has {kinds.count('change')} changes{problems}.")
+    elif host.values.get("pve_plan_fail") and any(map(hook_lines.is_unfinished, host.result(PLAN)["lines"])):
+        yield Problem("The preview of a hook has failed, so the plan may lack changes.")
     elif "problem" in kinds and awx.is_job(host.run.variables):
         # a workflow would go on to the approval
         yield Problem("site.yml would fail. Solve the problems that are marked with x, and plan again.")

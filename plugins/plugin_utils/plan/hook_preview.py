@@ -10,8 +10,10 @@ import contextlib
 from collections.abc import Iterator
 from dataclasses import asdict, replace
 
+from ansible.errors import AnsibleError
+
 from ..common import hooks as files
-from ..hooks import inputs, journal, masking
+from ..hooks import check_mode, inputs, journal, masking, private_files
 from ..phases import hooks
 from ..phases.context import Data, Host
 from ..phases.model import Call, Phase, Work
@@ -67,22 +69,42 @@ def ready(host: Host) -> list[Data]:
             among = [other["change"] for other in lines if other["id"] == step]
             hook = planned[text]
             items[text] = {**hooks.observed(hook, step, text, hook["file"]), "among": among, "preview": True}
+            items[text]["file"] = hooks.PREVIEWED
     return list(items.values())
+
+
+@PHASE.decision
+def simulates(host: Host) -> bool:
+    """Ansible asks this before the conditions of each task of a preview."""
+    definition, variables, loader = journal.get_definition(), host.run.variables, host.run.loader
+    if host.run.check_mode:
+        return True
+    follows_changes = host.name in definition.changed_hosts or bool(host.result(comparison.COMPARED).get("planned"))
+    reason = check_mode.find_reason(definition, variables, loader, follows_changes=follows_changes)
+    if reason:
+        whole = replace(definition, texts=[*definition.texts, *definition.controls])
+        journal.add_inputs(host.name, replace(inputs.Tracer(whole, variables, loader).trace(), held=reason))
+    return not reason
 
 
 @PHASE.decision
 def shows_diff(host: Host) -> bool:
     """Ansible asks this for each task of such a hook, and for each of its items. The answer is also noted for the callback."""
-    traced = inputs.Tracer(journal.get_definition(), host.run.variables, host.run.loader).trace()
-    if earlier := journal.get_inputs(host.name, traced.number):
-        traced = replace(
-            traced,
-            secret=traced.secret or earlier.secret,
-            files=sorted({*earlier.files, *traced.files}),
-            secret_names=sorted({*earlier.secret_names, *traced.secret_names}),
-        )
-    journal.put_inputs(host.name, traced)
-    return not traced.secret
+    definition, variables, loader = journal.get_definition(), host.run.variables, host.run.loader
+    if journal.add_inputs(host.name, inputs.Tracer(definition, variables, loader).trace()).secret:
+        return False
+    try:
+        arguments = inputs.render_arguments(definition.paths, variables, loader)
+        delegate = inputs.render(definition.delegate, variables, loader)
+    except AnsibleError:
+        return False
+    private = journal.get_private_paths(str(delegate or host.name), definition.made_private)
+    return not private_files.has_private_diff(definition.module, arguments, private)
+
+
+@PHASE.decision
+def has_changed(host: Host) -> bool:
+    return any(row["has_run"] for row in host.answer("hook_preview.outcomes").get("outcomes", ()))
 
 
 @PHASE.step(reads=True)

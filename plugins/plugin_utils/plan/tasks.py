@@ -17,12 +17,19 @@ from ...module_utils.core.findings import missing
 from ..phases import registry, selection
 from ..phases.context import Data, Run
 from ..phases.model import Call, Note, Phase, Problem, Step
-from . import approval, comparison, hook_preview, outlook, updates
+from . import approval, comparison, hook_facts, hook_preview, outlook, updates
 from .schedule import SITE, Schedule
 
 PHASES = {
     phase.name: phase
-    for phase in (*registry.PHASES, comparison.PHASE, hook_preview.PHASE, outlook.PHASE, updates.PHASE)
+    for phase in (
+        *registry.PHASES,
+        comparison.PHASE,
+        hook_facts.PHASE,
+        hook_preview.PHASE,
+        outlook.PHASE,
+        updates.PHASE,
+    )
 }
 STEPS = {name: step for phase in PHASES.values() for name, step in phase.steps.items()}
 DECISIONS = {name: one for phase in PHASES.values() for name, one in phase.decisions.items()}

@@ -56,7 +56,8 @@ def test_files_in_the_order_of_the_list(inventory):
     listed = [{"after": "host", "tasks": str(other)}, {"before": "host", "tasks": "hooks/one.yml"}]
     given = with_hooks(inventory, *listed, {"after": "host", "tasks": "hooks/one.yml"})
     files = [str(other), str(inventory / "hooks/one.yml")]
-    assert tasks.decided(given, "after_host.tasks") == [{"file": file, "among": files} for file in files]
+    facts, *items = tasks.decided(given, "after_host.tasks")
+    assert facts["file"].endswith("hooks/facts.yml") and items == [{"file": file, "among": files} for file in files]
     assert [tasks.decided(given, name) for name in ("before_host", "before_ceph")] == [True, False]
 
 
@@ -71,7 +72,7 @@ def test_the_line_of_the_plan_changes_with_the_file(inventory):
 @pytest.mark.parametrize(
     ("variables", "count"),
     [
-        ({"__pve_phases": ["storage", "guest"]}, 1),
+        ({"__pve_phases": ["storage", "guest"]}, 2),
         ({"__pve_phases": ["storage"]}, 0),
         ({"__pve_builds": False, "pve_plan_approved": "plan.json"}, 0),
         ({"__pve_phases": ["guest"], "__pve_before_guests": True}, 0),
@@ -107,7 +108,7 @@ def test_a_file_that_changes_after_the_approval_does_not_run(inventory):
     (text,) = planned(with_hooks(inventory, hook), "after_host.tasks")
     plan = {"approved": True, "lines": [{"host": "pve1", "change": text}]}
     given = with_hooks(inventory, hook, pve_plan_approved="plan.json", __pve_site=True, __pve_plan=plan)
-    assert len(tasks.decided(given, "after_host.tasks")) == 1
+    assert len(tasks.decided(given, "after_host.tasks")) == 2
     (inventory / "hooks/one.yml").write_text(TASKS * 2)
     with pytest.raises(InputError, match="the approved plan does not have: run hooks/one"):
         tasks.decided(given, "after_host.tasks")
