@@ -33,6 +33,7 @@ from ..plugin_utils.hooks import definitions, journal, private_files, results
 from ..plugin_utils.hooks.facts import PreviewedFacts
 from ..plugin_utils.hooks.inputs import Tracer
 from ..plugin_utils.hooks.journal import CHANGED, FAILED, UNPREDICTED, Definition, Inputs, Outcome
+from ..plugin_utils.hooks.missing_facts import MissingFacts
 
 # As previewed.yml sets it for the tasks that do not handle their own failures
 _FAILURES_ARE_LINES = "{{ __pve_hook is defined }}"
@@ -54,6 +55,7 @@ class CallbackModule(CallbackBase):
         # by host and variable, the checksum of what a task has derived it from besides a secret
         self.derived: dict[tuple[str, str], str] = {}
         self.made_private: set[str] = set()
+        self.missing_facts = MissingFacts()
         self.predicted: Counter[str] = Counter()
         self.number = 0
         self.play: Any = None
@@ -135,6 +137,8 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_ok(self, result: Any) -> None:
         if not self.hook:
             return
+        if definitions.module_of(self.task) not in ("include_vars", "set_fact"):
+            self.missing_facts.note_result(values_of(result))
         if values_of(result).get("changed"):
             self._add(result, CHANGED, _item(result))
         elif self._is_held(result) or any(results.lacks_check_mode(item.result) for item in self._rounds(result)):
@@ -252,9 +256,7 @@ class CallbackModule(CallbackBase):
             items = self.items[outcome.host] if looped else [whole]
             results.add_details(outcome, items, looped=looped, has_sources=bool(traced.files))
             outcome.paths = [path for item in items for path in private_files.list_contents(module, item.arguments)]
-            outcome.lacks_fact = results.lacks_fact(
-                outcome.reason, [*definitions.texts(task), *definitions.controls(task)]
-            )
+            self.missing_facts.judge(outcome, module, [*definitions.texts(task), *definitions.controls(task)])
         if self._has_no_log(result):
             outcome.public_keys = []
 

@@ -98,11 +98,3 @@ def _title(item: Item) -> str:
         if isinstance(value, str) and (value.startswith("/") or len(value) <= _LONGEST_LABEL):
             return value
     return "changes"
-
-
-def lacks_fact(reason: str, texts: Sequence[str]) -> bool:
-    """Return whether a task has failed for a fact that the host does not have. Local facts come from files."""
-    found = re.search(r"'ansible_(\w+)' is undefined|has no attribute '(\w+)'", reason)
-    if found is None or "local" in found.groups() or found[2] == "ansible_local":
-        return False
-    return bool(found[1]) or any(re.search(rf"""ansible_facts(?:\.|\[['"]){found[2]}\b""", text) for text in texts)

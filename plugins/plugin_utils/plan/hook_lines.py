@@ -69,8 +69,6 @@ def _of_hook(whole: Line, outcomes: Sequence[Outcome], *, certain: bool, has_fac
         if (outcome.host, outcome.hook) != (whole["host"], whole["change"]):
             continue
         yield _of_task(outcome, certain=certain or (has_facts and outcome.lacks_fact))
-        # a task that has not run, such as package_facts, would have set some
-        has_facts = has_facts and outcome.state == CHANGED
         if outcome.ends_hook:
             identity = {HOOK: outcome.hook, _REST: outcome.checksums["checksum"]}
             text = f'run the tasks after "{outcome.task}" with checksum {results.checksum(identity)}'
