@@ -201,10 +201,10 @@ def test_hooks_have_facts(tmp_path, is_planned):
 
 
 def test_missing_fact_is_a_problem_after_other_changes(tmp_path):
-    injected = "- {getent: {database: passwd, key: root}}\n- {name: Injected, debug: {msg: '{{ getent_passwd }}'}}"
+    injected = "- {getent: {database: group, key: root}}\n- {name: Injected, debug: {msg: '{{ getent_group }}'}}"
     result = Project(tmp_path, FACTS.replace("facts.os_family", "facts.os_famly") + injected).passed()
     assert [one["kind"] for one in result.lines] == ["change", "problem", "problem"]
-    assert "Use ansible_facts.getent_passwd" in result.of("Injected")["summary"]
+    assert "Use ansible_facts.getent_group" in result.of("Injected")["summary"]
 
 
 @pytest.mark.parametrize("injects", ["true", "false"])
