@@ -29,6 +29,10 @@ _OCTAL = re.compile(r"[-+]?0[0-9_]+")
 # Numbers that are spelled the same when they become text again
 _EXACT = re.compile(r"-?\d+(\.(0|\d*[1-9]))?")
 _TEXT_KEY = re.compile(r"(name|serial|comments?|description|tags|version)$")
+_TIMESTAMP = "tag:yaml.org,2002:timestamp"
+_EXACT_TIMESTAMP = re.compile(r"\d{4}-\d\d-\d\d( \d\d:\d\d:\d\d([-+]\d\d:\d\d)?)?")
+# Of a ZFS dataset. Its value is any text.
+_USER_PROPERTY = re.compile(r"\.properties\..*:")
 _PERMISSIONS = re.compile(r"mode|mask|perm")
 _SUFFIXES = {"", ".yml", ".yaml", ".json"}
 
@@ -80,8 +84,16 @@ def ambiguities(root: yaml.Node | None, known: Collection[str] | None = None) ->
                         found = Finding(key.value, f"also set in line {line}, which YAML would drop", "Merge the two")
                         yield key.start_mark.line + 1, found.inside(path if ours else "")
                 earlier[key.value] = key.start_mark.line + 1, value
+        elif ours and _is_respelled(node) and _USER_PROPERTY.search(path):
+            yield node.start_mark.line + 1, Finding(path, "YAML does not keep this spelling", "Put the value in quotes")
         elif node.tag in _NUMBERS and (problem := _misread(path, node.value, ours)):
             yield node.start_mark.line + 1, Finding(path, *problem, warning=not ours)
+
+
+def _is_respelled(node: yaml.Node) -> bool:
+    if node.tag == _TIMESTAMP:
+        return not _EXACT_TIMESTAMP.fullmatch(node.value)
+    return node.tag in _NUMBERS and not _EXACT.fullmatch(node.value)
 
 
 def _misread(path: str, text: str, ours: bool) -> tuple[str, str] | None:

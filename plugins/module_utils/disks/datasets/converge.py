@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
-from ...core.changes import judge, refuse
+from ...core.changes import judge
 from ...core.errors import ProxmoxError
 from ...node.machine import Machine
 from .. import outcome
@@ -35,7 +35,7 @@ ARGUMENTS = {
 def converge(module: AnsibleModule, machine: Machine) -> dict[str, Any]:
     params = module.params
     items, findings = declared.parse(params["config"])
-    refuse([one.inside("config") for one in findings])
+    judge(module, [one.inside("config") for one in findings])
     expected = Expectations(imported_pools=params["imported_pools"])
     if module.check_mode:
         expected = Expectations(params["new_pools"], params["imported_pools"], params["removed_storages"])

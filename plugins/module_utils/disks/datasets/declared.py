@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -68,15 +68,18 @@ def parse(config: Iterable[Mapping[str, Any]]) -> tuple[list[Wanted], list[Findi
         values: dict[str, str | None] = {}
         item = Wanted(str(given["name"]), values, given.get("state") == "absent")
         for name, value in (given.get("properties") or {}).items():
+            option = f"properties.{one_line(str(name))}"
             try:
                 values[str(name)] = properties.read_declared(str(name), value)
             except Invalid as error:
-                option = f"properties.{one_line(str(name))}"
                 findings.append(item.finding(option, error.finding.problem, error.finding.hint))
+                continue
+            if properties.lacks_unit(str(name), value):
+                problem = f"has no unit, so it means {value} bytes"
+                findings.append(item.finding(option, problem, "Add a unit such as K, M or G", warning=True))
         findings += _check_name(item)
-        findings += _check_among(item, items)
         items.append(item)
-    return items, findings
+    return items, [*findings, *_check_among(items)]
 
 
 def _check_name(item: Wanted) -> Iterator[Finding]:
@@ -88,14 +91,22 @@ def _check_name(item: Wanted) -> Iterator[Finding]:
         yield item.finding("state", "a pool is never destroyed")
 
 
-def _check_among(item: Wanted, earlier: Iterable[Wanted]) -> Iterator[Finding]:
-    for other in earlier:
-        upper, lower = sorted((item, other), key=lambda one: one.name)
-        if item.name == other.name:
+def _check_among(items: Sequence[Wanted]) -> Iterator[Finding]:
+    by_name: dict[str, Wanted] = {}
+    for item in items:
+        if item.name in by_name:
             yield item.finding("", "listed twice")
-        elif lower.absent or not is_within(lower.name, upper.name):
-            continue
-        elif upper.absent:
-            yield lower.finding("", f"its parent {upper.name} has state: absent")
-        elif upper.is_volume:
-            yield lower.finding("", f"its parent {upper.name} is a volume")
+        by_name.setdefault(item.name, item)
+    for item in items:
+        if not item.absent:
+            yield from _check_parents(item, by_name)
+
+
+def _check_parents(item: Wanted, by_name: Mapping[str, Wanted]) -> Iterator[Finding]:
+    name = item.name
+    while name := parent_of(name):
+        parent = by_name.get(name)
+        if parent and parent.absent:
+            yield item.finding("", f"its parent {name} has state: absent")
+        elif parent and parent.is_volume:
+            yield item.finding("", f"its parent {name} is a volume")

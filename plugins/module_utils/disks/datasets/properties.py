@@ -10,7 +10,7 @@ import posixpath
 import re
 
 from ...core.findings import Invalid, expected
-from ...core.parsers import read_bytes, read_int, size_text
+from ...core.parsers import BOOLEANS, MIB, read_bytes, read_int, size_text
 
 CREATE_ONLY = frozenset(
     {"casesensitivity", "encryption", "keyformat", "normalization", "pbkdf2iters", "utf8only", "volblocksize"}
@@ -35,6 +35,28 @@ _INHERITED = frozenset(
 )
 # Those of OpenZFS 2.4. A host may know more.
 KNOWN = frozenset({*_DEFAULTS, *_WITHOUT_DEFAULT, *_INHERITED})
+# They take on and off, some among other values
+_SWITCHES = frozenset(
+    """acltype atime canmount checksum compression dedup devices encryption exec longname nbmand overlay readonly relatime setuid
+    sharenfs sharesmb utf8only volthreading vscan xattr zoned""".split()  # noqa: SIM905
+)
+# Apart from a few words, their values are paths, options or labels, in which the case matters
+_FREE_TEXT = frozenset(
+    {
+        "mountpoint",
+        "keylocation",
+        "sharenfs",
+        "sharesmb",
+        "mlslabel",
+        "context",
+        "fscontext",
+        "defcontext",
+        "rootcontext",
+    }
+)
+_WORDS = {word.lower(): word for word in ("none", "legacy", "prompt", "formC", "formD", "formKC", "formKD")}
+# SPA_MINBLOCKSIZE
+_SMALLEST_BLOCK = 512
 # ZFS accepts the first value, and reports the second
 _SYNONYMS = {
     "acltype": {"posixacl": "posix", "noacl": "off", "disabled": "off"},
@@ -78,7 +100,7 @@ def read_declared(name: str, value: object) -> str | None:
         return str(value)
     if isinstance(value, bool):
         value = "on" if value else "off"
-    text = str(value).strip()
+    text = _respell(name, str(value).strip())
     if not text:
         raise expected("a value", value, "To reset the property, set it to null")
     if name == "mountpoint" and text not in ("none", "legacy") and not _is_plain_path(text):
@@ -86,6 +108,28 @@ def read_declared(name: str, value: object) -> str | None:
     if name == "keylocation" and re.search(r"://[^/]*@|\?", text):
         raise Invalid("a URL with a login or a query would appear in the arguments of zfs", "Use a key file")
     return canonical(name, text)
+
+
+def _respell(name: str, text: str) -> str:
+    """Return booleans and choices as ZFS spells them. The values of a property that only a newer ZFS has stay as they are."""
+    word = text.lower()
+    if name in _SWITCHES and word in BOOLEANS:
+        return "on" if BOOLEANS[word] else "off"
+    if name in _FREE_TEXT:
+        return _WORDS.get(word, text)
+    if name in KNOWN or is_owner_quota(name):
+        return _WORDS.get(word, word)
+    return text
+
+
+def lacks_unit(name: str, value: object) -> bool:
+    """Return whether a size is a bare number that is too small to be meant as bytes."""
+    text = str(value).strip()
+    if not text.isdecimal() or "objquota" in name:
+        return False
+    if name in _SPACE or name == "volsize" or is_owner_quota(name):
+        return 0 < int(text) < MIB
+    return name in _BLOCKS and 0 < int(text) < _SMALLEST_BLOCK
 
 
 def _is_plain_path(text: str) -> bool:

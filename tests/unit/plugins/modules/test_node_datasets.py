@@ -6,8 +6,11 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.datasets import declared
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import datasets as gather_datasets
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_datasets
@@ -60,6 +63,33 @@ def host(tmp_path, monkeypatch):
 
 def item(name="tank/a", /, **properties):
     return {"name": name, "properties": properties}
+
+
+def test_booleans_and_choices_get_the_spelling_of_zfs(host):
+    switches = {"atime": "no", "readonly": "true", "exec": 0, "relatime": "Off", "sharenfs": "Yes"}
+    others = {"compression": "LZ4", "quota": "None", "normalization": "FORMD", "copies": 1, "sharesmb": "name=Media"}
+    (dataset,), findings = declared.parse([item(**switches, **others, **{"a:b": "Yes"})])
+    assert findings == []
+    spelled = "off on off off on lz4 none formD 1 name=Media Yes"
+    assert list(dataset.values.values()) == spelled.split()
+    assert host.converge(item(atime="no", compression="LZ4")) == ["zfs set atime=off compression=lz4 tank/a"]
+
+
+def test_size_without_a_unit_only_warns(host):
+    bare = {"quota": 500, "volsize": "32", "userquota@eva": 10, "recordsize": 128}
+    meant = {"refquota": 1048576, "reservation": 0, "refreservation": "500B", "userobjquota@eva": 10}
+    findings = declared.parse([item(**bare, **meant)])[1]
+    assert [(one.path, one.warning) for one in findings] == [(f"[tank/a].properties.{name}", True) for name in bare]
+    result = host.module(item("tank/b", quota=500))
+    assert (result["failed"], "means 500 bytes" in str(result["warnings"])) == (False, True)
+
+
+def test_many_datasets_are_not_compared_with_each_other():
+    config = [item(f"tank/home/u{number}/mail") for number in range(8000)]
+    started = time.process_time()
+    findings = declared.parse([*config, {"name": "tank/home/u7", "state": "absent"}, config[9]])[1]
+    assert time.process_time() - started < 2
+    assert [one.problem for one in findings] == ["listed twice", "its parent tank/home/u7 has state: absent"]
 
 
 def test_dataset_is_created_with_its_parents(host):
