@@ -23,8 +23,8 @@ notes:
     Members of V(blacklist) cannot reach anything.
   - New members are added before others are removed.
   - An IP set that a firewall rule uses is not removed.
-  - With O(state=merged), O(config[].members) keeps the members that somebody else has added. It only loses those that an
-    earlier run has listed. With O(api_host), there is no record of earlier runs, and the option lists all members.
+  - O(config[].members) grants access, so it is set as a whole, also with O(state=merged). To manage the list by hand, leave
+    the option out.
   - Changes that would lock out the run itself are refused while the firewall is enabled. See O(allow_lockout).
 options:
   config:

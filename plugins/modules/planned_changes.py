@@ -176,7 +176,7 @@ unrecorded_members:
   type: dict
   version_added: 0.6.0
 behind:
-  description: A sentence for each commit that was applied, and that the checkout of the inventory does not contain.
+  description: Sentences about the commits that were applied, and that the checkout of the inventory does not contain.
   returned: with O(tracking)
   type: list
   elements: str
@@ -300,6 +300,8 @@ def _track(module: _Module, connections: batch.Connections, planned: list[dict[s
     from ..module_utils.resources.tracking import run as tracking
 
     differs = any(line["id"] == "resources.cluster" for line in planned if line["kind"] != "unknown")
+    if connections.memory and connections.memory.has_held_back:
+        differs = True
     return vars(tracking.track(connections, module.params["tracking"], may_write=not (module.check_mode or differs)))
 
 
@@ -336,6 +338,8 @@ def _changes(
             yield from (Line(Change("", text), "unknown", "note") for text in notes)
             for finding, prepared in result["pending"]:
                 yield _pending(finding, "unknown" if prepared and not finding.absent else "problem")
+    if connections.memory:
+        problems += connections.memory.take_held_back()
     yield from (Line(Change("", text), "problem") for text in dict.fromkeys([*problems, *_texts(failures)]))
 
 

@@ -88,6 +88,7 @@ notes:
 from typing import Any
 
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
+from ..module_utils.core.errors import ProxmoxError
 from ..module_utils.core.history import recorder
 from ..module_utils.lease.turn import in_turn
 from ..module_utils.node import shutdown_record
@@ -106,11 +107,14 @@ def _apply(module: BatchModule, connections: batch.Connections) -> dict[str, Any
         tracking.recall(connections, module.params["tracking"])
     work = batch.Batch(module.params["config"], module.given, connections)
     try:
-        return work.result()
+        result = work.result()
     finally:
         # a run that fails may have created objects, too
         if not module.params["api_host"]:
             tracking.track(connections, module.params["tracking"], may_write=not module.check_mode)
+    if held_back := connections.memory and connections.memory.take_held_back():
+        raise ProxmoxError("\n".join(held_back), **result)
+    return result
 
 
 def _main(module: BatchModule) -> dict[str, Any]:

@@ -25,9 +25,8 @@ notes:
   - What a directory owns is left alone. If a sync or the login to an OpenID realm sets the members of a group,
     the module neither shows nor changes them. It does not create a user of a realm whose sync job removes vanished
     users, and O(state=overridden) keeps the users of a synced realm.
-  - With O(state=merged), O(config[].groups) keeps the members that somebody else has added. It only loses those
-    that an earlier run has listed. With O(api_host), there is no record of earlier runs, and the option lists all
-    members.
+  - O(config[].groups) grants access, so it is set as a whole, also with O(state=merged). To manage the list by
+    hand, leave the option out.
 options:
   config:
     description: List of users. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.

@@ -214,6 +214,20 @@ def test_parser_of_an_option_precedes_the_type_check(validated, text, value):
     assert re.search(r"set rebuild: '\d{4}-\d\d-\d\d \d\d:\d\d:\d\d'", error)
 
 
+def test_user_property_of_a_dataset_keeps_its_spelling(validated):
+    respelled = ["0x1F", "1_000", "+49301234", "2027-01-04T10:00:00Z"]
+    values = [*respelled, "42", "2027-01-04", "'0x1F'"]
+    properties = ", ".join(f'"org.example:p{number}": {value}' for number, value in enumerate(values))
+    errors = validated(f"pve_storage_datasets: [{{name: tank/a, properties: {{copies: +2, {properties}}}}}]").errors
+    assert [re.search(r"example:p(\d).* in quotes", error)[1] for error in errors] == ["0", "1", "2", "3"]
+
+
+def test_superseded_commit_needs_an_id(validated):
+    found = validated("pve_superseded_commits: [main, 5d1fbd59a0]")
+    (warning,) = (one for one in found.warnings if "pve_superseded_commits" in one)
+    assert (found.errors, "`main` is ignored" in warning) == ([], True)
+
+
 def test_untracked_entry_needs_its_kind(validated):
     found = validated("pve_untracked: [eve@pve, usr eve@pve, user eve@pve, vm 110, sdn_zones lab, acl / eve@pve Mine]")
     without_kind, misspelled = (one for one in found.warnings if "pve_untracked" in one)

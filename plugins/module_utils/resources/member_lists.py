@@ -10,11 +10,16 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ..core.changes import Wanted
+from ..core.changes import Change, Wanted
 
 NOTE = (
     "With O(state=merged), O(config[].{}) keeps the members that somebody else has added. It only loses those that an earlier"
     " run has listed. With O(api_host), there is no record of earlier runs, and the option lists all members."
+)
+
+WHOLE_NOTE = (
+    "O(config[].{}) grants access, so it is set as a whole, also with O(state=merged). To manage the list by hand, leave the"
+    " option out."
 )
 
 
@@ -22,14 +27,13 @@ NOTE = (
 class MemberList:
     """C(kinds): under which the record of an inventory has these members as objects.
 
-    C(may_be_empty): otherwise, an empty list unsets the option. C(grants_access): every run warns of unlisted members.
+    C(may_be_empty): otherwise, an empty list unsets the option.
     C(key): what identifies a member that is a dictionary.
     """
 
     option: str
     kinds: Sequence[str] = ()
     may_be_empty: bool = True
-    grants_access: bool = False
     key: str = ""
 
     def name_member(self, member: Any) -> str:
@@ -50,3 +54,9 @@ class MemberList:
         if item.values.get(self.option):
             return True
         return self.may_be_empty and (self.option in item.values or state != "merged")
+
+    def list_leaving(self, change: Change) -> list[str]:
+        """Return the members that an update takes out of the list."""
+        if change.action != "update" or not change.present or self.option not in (*change.to_set, *change.to_unset):
+            return []
+        return sorted(self.read_names(change.present.values) - self.read_names(change.to_set))

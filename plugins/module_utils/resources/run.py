@@ -299,11 +299,11 @@ class Run:
         params = self.module.params
         keep = [*(params.get("keep") or ()), *self.later]
         unlisted = present.keys() - {item.key for item in wanted}
-        if self.api.memory and state == "overridden":
-            keep += self.api.memory.keep_objects(self.resource, unlisted, self.module.warn)
         if self.api.exclusion and state == "overridden":
             others = [present[key] for key in sorted(unlisted)]
             keep += self.api.exclusion.keep_objects(self.resource, self.api, others, self.module.warn)
+        if self.api.memory and state == "overridden":
+            keep += self.api.memory.keep_objects(self.resource, unlisted.difference(keep))
         self.planner = self.make_planner(state, params.get("allow_remove") or (), keep)
         changes = self.planner.plan(wanted, present)
         judge(self.module, self.planner.warnings)

@@ -65,7 +65,8 @@ def _checkout(host: Host) -> Checkout:
         return Checkout()
     person = f"{login()}@{socket.gethostname()}"
     place = hashlib.sha256(f"{person} {_source(host)}".encode()).hexdigest()[:12]
-    return replace(read_checkout(Path(variables["inventory_dir"])), person=person, place=place)
+    superseded = host.values.get("pve_superseded_commits", [])
+    return replace(read_checkout(Path(variables["inventory_dir"])), person=person, place=place, superseded=superseded)
 
 
 def _request(host: Host, scope: str) -> Request:

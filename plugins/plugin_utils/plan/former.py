@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ...module_utils.core.effects import INTERRUPTS
 from ...module_utils.core.wording import RUNNING_SYSTEM
 from ..phases.registry import STEPS
 from .lines import Line
@@ -19,11 +20,15 @@ _DAEMONS = ("ceph_mon", "ceph_mgr", "ceph_mds")
 # Each includes those after it
 _OF_DAEMON = ("create", "repair", "start", "enable")
 _OF_GATEWAY = ("restart", "start", "repair")
+# Up to 0.6.0, the removal of a member had no mark. The approved values name it all the same.
+_UNMARKED = ("user ", "firewall_ipset ", "guest_firewall ")
 
 
 def wordings(one: Line) -> Iterator[Line]:
-    """Yield the line, and the same with other words. Host, values and effects stay."""
+    """Yield the line, and the same with other words. Host and values stay, and so do all effects that are not new marks."""
     yield one
+    if one["action"] == "update" and one["subject"].startswith(_UNMARKED):
+        yield {**one, "effects": [effect for effect in one["effects"] if effect != INTERRUPTS]}
     if one["kind"] == "change":
         for action, subject in _words(STEPS[one["id"]].module, one["action"], one["subject"]):
             yield {**one, "action": action, "subject": subject, "change": f"{action} {subject}"}

@@ -32,7 +32,7 @@ _SPARE = re.compile(r"^\.|~$|\.(bak|dist|example|md|off|old|orig|rej|sample|swp|
 _OF_ANY_HOST = re.compile(
     r"pve_(install|power|gather|preflight|base|alerts|security|network_confirm)_.*|pve_ceph_rgw_(?!users|buckets|remove).*"
     r"|pve_upgrade_(reboot|unlisted|remove_kernels)|pve_host_address|pve_read_timeout|pve_task_hooks|pve_verify_known"
-    r"|pve_inventory_name|pve_untracked"
+    r"|pve_inventory_name|pve_untracked|pve_superseded_commits|pve_upgrade_plan_approved"
 )
 # install.yml reads these on any machine
 _OF_INSTALLATION = re.compile(r"pve_host_(name|domain|timezone)|pve_networks|pve_network_interfaces")

@@ -186,7 +186,7 @@ def _servers(source: Source) -> list[str]:
 def _of_server(variables: Mapping[str, Any]) -> Specs:
     """Other variables of a node may reach it through the group all, and make no sense there."""
     prefixes = ["pve_task_hooks", "pve_read_timeout", "pve_base_", "pve_alerts_", "pve_security_", "pve_verify_known"]
-    prefixes += ["pve_inventory_name", "pve_untracked"]
+    prefixes += ["pve_inventory_name", "pve_untracked", "pve_superseded_commits"]
     if variables.keys() & {"pbs_server_iso", "pbs_server_media"}:
         prefixes += ["pve_install_", "pve_allow_reinstall", "pve_networks"]
     if "pbs_server_interfaces" in variables:

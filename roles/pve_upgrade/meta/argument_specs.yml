@@ -17,13 +17,26 @@ argument_specs:
         description: >-
           C(pve8to9) findings to ignore. Each entry is a substring of the message, such as V(VM.Monitor). See
           O(baremetal.proxmox.node_upgrade#module:accept).
+      pve_upgrade_plan_file:
+        type: str
+        version_added: 0.7.0
+        description: File on the controller to which C(upgrade.yml --check) writes its plan as JSON.
+      pve_upgrade_plan_approved:
+        type: str
+        version_added: 0.7.0
+        description: A file from C(upgrade.yml --check) with the versions to install.
+      pve_upgrade_plan_fail:
+        type: bool
+        default: false
+        version_added: 0.7.0
+        description: Whether C(upgrade.yml --check) fails if there is something to do, so that C(ansible-playbook) exits with 2.
       pve_upgrade_unlisted:
         type: str
         choices: [keep, upgrade]
         default: keep
         version_added: 0.6.0
         description: >-
-          What happens to packages that C(pve_plan_approved) does not list. With V(upgrade), they get their latest version, and
+          What happens to packages that the approved plan does not list. With V(upgrade), they get their latest version, and
           apt may add or remove them.
       pve_upgrade_remove_kernels:
         type: bool

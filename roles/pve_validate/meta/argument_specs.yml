@@ -19,18 +19,18 @@ argument_specs:
         description: Group or host pattern of the backup servers. Set it with C(-e), like C(pve_hosts).
       pve_plan_file:
         type: str
-        description: File on the controller to which C(plan.yml) or C(upgrade.yml --check) writes its plan as JSON.
+        description: >-
+          File on the controller to which C(plan.yml) writes its plan as JSON. As an extra variable, it also stands in for
+          C(pve_upgrade_plan_file), unless the file has a plan of C(site.yml).
       pve_plan_approved:
         type: str
         description: >-
           An approved plan file from C(plan.yml). C(site.yml) stops before its first change if it would do anything that is
-          not in this plan. For C(upgrade.yml), a file from C(upgrade.yml --check) with the versions to install.
+          not in this plan. With a file from C(upgrade.yml --check), it stands in for C(pve_upgrade_plan_approved).
       pve_plan_fail:
         type: bool
         default: false
-        description: >-
-          Whether C(plan.yml) and C(upgrade.yml --check) fail if there is something to do, so that C(ansible-playbook) exits
-          with 2.
+        description: Whether C(plan.yml) fails if there is something to do, so that C(ansible-playbook) exits with 2.
       pve_inventory_name:
         type: str
         version_added: 0.5.0
@@ -44,6 +44,13 @@ argument_specs:
         version_added: 0.5.0
         description: >-
           Objects that the inventory no longer declares and that the plan should stop listing, such as C(user alice@pve).
+      pve_superseded_commits:
+        type: list
+        elements: str
+        version_added: 0.7.0
+        description: >-
+          Applied commits that this checkout replaces although it does not contain them, such as those of a branch that was
+          given up. What only they have declared then counts as deleted from the inventory. Set it with C(-e) for one run.
       pve_read_timeout:
         type: int
         default: 180

@@ -17,15 +17,17 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, listed
 from ...core.kinds import BOOL, SET, split_list
 from ...core.resource import Field, Item, Reference
-from ..member_lists import NOTE, MemberList
+from ..member_lists import WHOLE_NOTE, MemberList
 from . import privileges
 from .common import ACL, EXPIRE, NAME, ROOT, USER, USERS, Emptied, caller
 from .directories import Directories, realm_of
 from .realms import Realm
 
+_GROUPS = MemberList("groups")
 # PVE/AccessControl.pm of Proxmox VE 9
 ROLES = frozenset(
     {"Administrator", "NoAccess", "PVEAdmin", "PVEAuditor", "PVETemplateUser"}
@@ -190,7 +192,7 @@ class User(Emptied):
         "What a directory owns is left alone. If a sync or the login to an OpenID realm sets the members of a group, the"
         " module neither shows nor changes them. It does not create a user of a realm whose sync job removes vanished users, and"
         " O(state=overridden) keeps the users of a synced realm.",
-        NOTE.format("groups"),
+        WHOLE_NOTE.format("groups"),
     )
     examples = """
 - name: Create an operator and a user for Terraform
@@ -247,7 +249,6 @@ class User(Emptied):
             meaning="8 to 64 characters",
         ),
     )
-    member_lists = (MemberList("groups", ["group"], grants_access=True),)
     protected = frozenset({ROOT})
     # PVE/AccessControl.pm, userconfig_force_defaults
     fresh = ({"userid": ROOT, "enable": 1, "expire": 0},)
@@ -264,6 +265,15 @@ class User(Emptied):
 
     def foreign(self, row: Mapping[str, Any]) -> bool:
         return "directory" in row
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        if _GROUPS.list_leaving(change):
+            yield INTERRUPTS
+
+    def summary(self, change: Any) -> str:
+        groups = _GROUPS.list_leaving(change)
+        return f"loses the permissions of {listed(groups)}" if groups else ""
 
     def _vanished(self, api: Any, items: Sequence[Any]) -> set[str]:
         """Those that a sync has removed, or has not brought yet."""

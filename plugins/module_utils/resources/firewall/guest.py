@@ -13,6 +13,7 @@ from typing import Any
 
 from ...api.connection import Api
 from ...core.changes import Change, Present, Wanted, outcome, refuse
+from ...core.effects import INTERRUPTS
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, missing
 from ...core.kinds import BOOL
@@ -195,6 +196,14 @@ class GuestFirewall(WithLists):
     def arrange(self, changes: Sequence[Change], present: Mapping[str, Present]) -> Sequence[Change]:
         """A change that is planned again has to be combined with the lists that exist then."""
         return [replace(one, wanted=self._given.get(one.key, one.wanted)) for one in changes]
+
+    def effects(self, change: Change) -> Iterable[str]:
+        yield from super().effects(change)
+        if change.action == "update" and change.present and "ipsets" in (*change.to_set, *change.to_unset):
+            before = dict(guest_lists.addresses({"ipsets": change.present.values.get("ipsets")}))
+            after = dict(guest_lists.addresses({"ipsets": change.to_set.get("ipsets")}))
+            if before.keys() - after.keys():
+                yield INTERRUPTS
 
     def references(self, item: Item) -> Iterator[Reference]:
         if "vmid" in item:

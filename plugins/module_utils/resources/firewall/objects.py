@@ -16,13 +16,14 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from ...core.effects import INTERRUPTS
 from ...core.errors import ApiError, ConnectionLost, ProxmoxError
 from ...core.findings import Finding, expected, listed
 from ...core.kinds import STR, Kind
 from ...core.parsers import read_address
 from ...core.resource import Field, Item, Reference, Resource, Variant
 from .. import cluster
-from ..member_lists import NOTE, MemberList
+from ..member_lists import WHOLE_NOTE, MemberList
 from ..sdn.objects import Vnet
 from . import existing, icmp, members, reorder, rules
 from .lockout import CLUSTER, FirewallResource, rules_of
@@ -237,6 +238,8 @@ class Alias(_Named):
 
 # -- IP sets
 
+_MEMBERS = MemberList("members", key="cidr")
+
 
 class IpSet(_Collection):
     name = "IP set"
@@ -249,7 +252,7 @@ class IpSet(_Collection):
         " Members of V(blacklist) cannot reach anything.",
         "New members are added before others are removed.",
         "An IP set that a firewall rule uses is not removed.",
-        NOTE.format("members"),
+        WHOLE_NOTE.format("members"),
         LOCKOUT_NOTE,
     )
     examples = """
@@ -264,7 +267,6 @@ class IpSet(_Collection):
 """
 
     path = f"{CLUSTER}/ipset"
-    member_lists = (MemberList("members", key="cidr", grants_access=True),)
     key = Field("name", "Name of the IP set, in lower case.", pattern=rf"(?=.{{2,64}}$){LOWER}", meaning=LOWER_MEANING)
     fields = (
         Field("comment", "Comment."),
@@ -303,6 +305,11 @@ class IpSet(_Collection):
 
     def names(self, api: Any) -> set[str]:
         return super().names(api) | {"management"}
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        if _MEMBERS.list_leaving(change):
+            yield INTERRUPTS
 
     def always(self, name: str) -> bool:
         return name == "management"

@@ -5,7 +5,7 @@
 """What the record of an inventory keeps a run from removing.
 
 A list of members with the state C(merged) only loses what the inventory has listed before. A checkout that is behind has not
-dropped what it lacks, so it removes neither such members nor, with the state C(overridden), such objects.
+dropped what it has never had, so the removal of such members and objects is held back.
 """
 
 from __future__ import annotations
@@ -18,24 +18,42 @@ from ...core.changes import Present, Wanted
 from ...core.grouping import collecting, some
 from ...core.resource import Item, Resource
 from ..member_lists import MemberList
-from .record import Members, Objects, Record
+from .lineage import Lineage, describe_remedy
+from .record import Members, Objects, Record, label_members, label_objects
+from .revisions import Checkout
 
-_BEHIND = "because this checkout is behind"
+_UNKNOWN = "because no earlier run has listed it. To remove it, use the state replaced"
 
 
 class Memory:
     """C(own): the record before this run. C(others): those of other inventories.
 
-    C(lacking): the objects of the record that this checkout does not declare, or None unless it is behind.
-    C(applied): the members to record for the items that this run has seen.
+    C(lacking): the objects of the record that this checkout does not declare.
+    C(listed): the members that the items of this run list. C(applied): the members to record for these items.
     """
 
-    def __init__(self, own: Record, others: Iterable[Record] = (), lacking: Objects | None = None) -> None:
+    def __init__(
+        self, own: Record, others: Iterable[Record] = (), lacking: Objects | None = None, lineage: Lineage | None = None
+    ) -> None:
         self._own = deepcopy(own)
         self._others = list(others)
-        self._lacking = lacking
-        self._listed: dict[tuple[str, str, str], set[str]] = {}
+        self._lacking = lacking or {}
+        self._lineage = lineage or Lineage(Checkout(), ())
+        self._held_back: dict[str, None] = {}
+        self._held_labels: set[str] = set()
+        self.listed: Members = {}
         self.applied: Members = {}
+
+    @property
+    def has_held_back(self) -> bool:
+        return bool(self._held_labels)
+
+    def take_held_back(self) -> list[str]:
+        """Return a message for each removal that was held back since the last call."""
+        remedy = describe_remedy(self._lineage.list_protecting(self._held_labels))
+        texts = [f"Not removed, because this checkout is behind: {what}. {remedy}" for what in self._held_back]
+        self._held_back.clear()
+        return texts
 
     def keep_members(
         self,
@@ -55,67 +73,70 @@ class Memory:
                     unlisted = self._observe(resource.module, item, members, current)
                     if not (unlisted and members.is_managed(item, state)):
                         continue
-                    staying, reason = self._choose_staying(resource.module, item, members, unlisted, state)
+                    staying = self._choose_staying(resource.module, item, members, unlisted, state)
+                    if staying and item.key not in self._own.members.get(resource.module, {}):
+                        problem = f"does not list {some(sorted(staying))}, but that is kept {_UNKNOWN}"
+                        warn(item.finding(members.option, problem, warning=True))
+                    staying |= self._hold_members(resource, item, members, unlisted - staying)
                     kept = [entry for entry in members.read_entries(current) if members.name_member(entry) in staying]
                     if kept:
                         together = members.read_entries(values) + kept
                         values[members.option] = resource.field(members.option).kind.read(together)
-                    if kept and reason:
-                        problem = f"does not list {some(sorted(staying))}, but that is kept {reason}"
-                        warn(item.finding(members.option, problem, warning=True))
                 items.append(replace(item, values=values))
         return items
 
-    def keep_objects(self, resource: Resource, unlisted: Iterable[str], warn: Callable[[str], None]) -> list[str]:
+    def keep_objects(self, resource: Resource, unlisted: Iterable[str]) -> list[str]:
         """Return the identities that C(overridden) must not remove."""
-        lacking = (self._lacking or {}).get(resource.module, {})
-        kept = sorted(lacking.keys() & unlisted)
-        if kept:
-            warn(f"The {resource.plural} {some(kept)} are not listed, but kept {_BEHIND}.")
+        lacking = self._lacking.get(resource.module, {})
+        kept = []
+        for identity in sorted(lacking.keys() & unlisted):
+            if self._hold(label_objects({resource.module: {identity: lacking[identity]}})):
+                self._held_back[f"{resource.name} {identity}"] = None
+                kept.append(identity)
         return kept
+
+    def _hold_members(self, resource: Resource, item: Wanted, members: MemberList, leaving: set[str]) -> set[str]:
+        """Return those of the leaving members that the checkout may never have had."""
+        held = set()
+        for name in leaving & self._list_earlier_members(resource.module, item, members):
+            if self._hold(label_members({resource.module: {item.key: {members.option: [name]}}})):
+                held.add(name)
+        if held:
+            self._held_back[f"{some(sorted(held))} in `{members.option}` of {resource.name} {item.key}"] = None
+        return held
+
+    def _hold(self, labels: set[str]) -> bool:
+        is_protected = bool(self._lineage.list_protecting(labels))
+        if is_protected:
+            self._held_labels |= labels
+        return is_protected
 
     def forget_departed(self, resource: Resource, present: Mapping[str, Present]) -> None:
         """After the changes: a member that has left belongs to whoever adds it again."""
         for identity, options in self.applied.get(resource.module, {}).items():
             current = present[identity].values if identity in present else {}
             for members in resource.member_lists:
-                known = self._listed[resource.module, identity, members.option] | members.read_names(current)
+                known = {*self.listed[resource.module][identity][members.option], *members.read_names(current)}
                 options[members.option] = sorted(known.intersection(options[members.option]))
-
-    def lists_all_members(self) -> bool:
-        """Return whether this run has listed every member that the record has."""
-        for kind, items in self._own.members.items():
-            for identity, options in items.items():
-                for option, members in options.items():
-                    if not self._listed.get((kind, identity, option), set()).issuperset(members):
-                        return False
-        return True
 
     def _observe(self, kind: str, item: Wanted, members: MemberList, current: Item) -> set[str]:
         """Note what the item lists, and return the existing members that it does not list."""
         option = members.option
         named = members.read_names(item.values)
         unlisted = members.read_names(current) - named
-        self._listed[kind, item.key, option] = named
+        self.listed.setdefault(kind, {}).setdefault(item.key, {})[option] = sorted(named)
         dropped = unlisted & self._list_earlier_members(kind, item, members)
         self.applied.setdefault(kind, {}).setdefault(item.key, {})[option] = sorted(named | dropped)
         return unlisted
 
-    def _choose_staying(
-        self, kind: str, item: Wanted, members: MemberList, unlisted: set[str], state: str
-    ) -> tuple[set[str], str]:
-        """Return the unlisted members that stay, and the end of a warning about them, if one is due."""
-        dropped = unlisted & self._list_earlier_members(kind, item, members)
-        if dropped and self._lacking is not None:
-            return (unlisted if state == "merged" else dropped), _BEHIND
+    def _choose_staying(self, kind: str, item: Wanted, members: MemberList, unlisted: set[str], state: str) -> set[str]:
+        """Return the unlisted members that belong to somebody else."""
         if state != "merged":
-            return set(), ""
+            return set()
+        dropped = self._list_earlier_members(kind, item, members)
         for other in self._others:
             dropped -= set(other.members.get(kind, {}).get(item.key, {}).get(members.option, ()))
-        is_first_run = item.key not in self._own.members.get(kind, {})
-        if is_first_run or members.grants_access:
-            return unlisted - dropped, "because no earlier run has listed it. To remove it, use the state replaced"
-        return unlisted - dropped, ""
+        return unlisted - dropped
 
     def _list_earlier_members(self, kind: str, item: Wanted, members: MemberList) -> set[str]:
         recorded = self._own.members.get(kind, {})

@@ -31,7 +31,9 @@ Members = dict[str, dict[str, dict[str, list[str]]]]
 SERVER, TASKS = "server", "tasks"
 _PRIVATE = "/etc/pve/priv"
 # The kinds whose lists of members release 0.5.0 applied without recording them
-_WITH_MEMBERS = ("pool", "user", "backup_job", "ha_rule")
+_WITH_MEMBERS = ("pool", "backup_job", "ha_rule")
+# Release 0.6.0 recorded their members, too
+_SET_AS_WHOLE = ("user", "firewall_ipset")
 
 
 def find_directory(scope: str) -> Path | None:
@@ -53,6 +55,29 @@ def mark(name: object) -> str:
     return f"{zlib.crc32(str(name).lower().encode()):08x}" if name else ""
 
 
+def label_objects(objects: Objects) -> set[str]:
+    """Return the labels by which a revision names the objects that it has added."""
+    labels: set[str] = set()
+    for kind, marks in objects.items():
+        labels.update(mark(f"{kind} {identity} {name}") for identity, name in marks.items())
+    return labels
+
+
+def label_members(members: Members) -> set[str]:
+    labels: set[str] = set()
+    for kind, items in members.items():
+        for identity, options in items.items():
+            for option, names in options.items():
+                labels.update(mark(f"{kind} {identity} {option} {name}") for name in names)
+    return labels
+
+
+def _parse_revision(data: Mapping[str, Any]) -> Revision:
+    added = None if data.get("added") is None else tuple(map(str, data["added"]))
+    texts = (str(data["person"]), str(data["place"]))
+    return Revision(str(data["commit"]), int(data["time"]), *texts, bool(data["uncommitted"]), added)
+
+
 def _pairs(objects: Objects) -> set[tuple[str, str]]:
     return {(kind, identity) for kind, marks in objects.items() for identity in marks}
 
@@ -62,7 +87,7 @@ class Record:
     """One inventory. C(name) is empty unless the user has set one. C(sources): digests of the places where it was seen.
 
     C(without_members): by kind, the objects that release 0.5.0 has recorded, until a run records their members.
-    C(revisions): the commits that were applied, without those that a later one contains.
+    C(revisions): the commits that were applied, except those that a later one contains and that have added nothing.
     """
 
     name: str = ""
@@ -82,11 +107,7 @@ class Record:
             for own, stored in ((record.declared, data["declared"]), (record.former, data["former"])):
                 own.update({kind: {**marks} for kind, marks in stored.items()})
             record._parse_members(data)
-            for one in data.get("revisions", ()):
-                texts = (str(one["person"]), str(one["place"]))
-                record.revisions.append(
-                    Revision(str(one["commit"]), int(one["time"]), *texts, bool(one["uncommitted"]))
-                )
+            record.revisions = list(map(_parse_revision, data.get("revisions", ())))
         except (AttributeError, KeyError, TypeError, OverflowError, RecursionError):
             raise ValueError("unexpected content") from None
         return record
@@ -98,21 +119,29 @@ class Record:
         for kind, identities in data.get("without_members", {}).items():
             self.without_members[kind] = list(map(str, identities))
         for kind, items in data["members"].items():
+            if kind in _SET_AS_WHOLE:
+                continue
             self.members[kind] = {}
             for identity, options in items.items():
                 self.members[kind][identity] = {option: list(map(str, names)) for option, names in options.items()}
 
-    def add_members(self, applied: Members) -> bool:
-        """Replace the members of these items, and return whether any member is new."""
-        has_new = False
+    def add_members(self, applied: Members) -> None:
+        """Replace the members of these items."""
         for kind, items in applied.items():
             recorded = self.members.setdefault(kind, {})
             for identity, options in items.items():
-                earlier = recorded.get(identity, {})
-                has_new |= any(set(names) - set(earlier.get(option, ())) for option, names in options.items())
                 recorded[identity] = {option: names for option, names in options.items() if names}
             self.without_members[kind] = sorted(set(self.without_members.get(kind, ())) - items.keys())
-        return has_new
+
+    def label_members(self) -> set[str]:
+        """Return the labels of the members of the declared objects."""
+        declared: Members = {}
+        for kind, items in self.members.items():
+            declared[kind] = {name: items[name] for name in items.keys() & self.declared.get(kind, {}).keys()}
+        return label_members(declared)
+
+    def label_all(self) -> set[str]:
+        return label_objects(self.declared) | self.label_members()
 
     def drop_unknown_members(self) -> None:
         """Forget the members of objects that are neither declared nor tracked."""

@@ -9,10 +9,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from ...core.findings import one_line
-
 DIGITS = 10
-_MOST_REVISIONS = 8
+# As Git abbreviates a commit
+FEWEST_DIGITS = 7
+# All revisions together have to fit into the record
+_MOST_ADDED = 500
 
 
 @dataclass(frozen=True)
@@ -20,6 +21,8 @@ class Revision:
     """C(time): of the commit, in seconds. C(person): who has applied it. C(place): a digest of that person's checkout.
 
     C(uncommitted): the run has added objects or members from files that the commit does not have.
+    C(added): the labels of the objects and members that it has brought into the record. None stands for all that no other
+    revision has: in the first revision, in one that has added too many, and in those that release 0.6.0 has recorded.
     """
 
     commit: str
@@ -27,15 +30,22 @@ class Revision:
     person: str
     place: str
     uncommitted: bool = False
+    added: tuple[str, ...] | None = ()
 
-    def describe_absence(self) -> str:
-        what = f"commit {self.commit}"
-        if self.uncommitted:
-            what = f"uncommitted changes to {what}"
-        return one_line(
-            f"This checkout is behind: {self.person} has applied {what}, which it does not contain."
-            " Update the checkout, or site.yml may undo those changes."
-        )
+    @property
+    def has_added(self) -> bool:
+        return self.added != ()
+
+    def including(self, added: Sequence[str] | None) -> Revision:
+        if self.added is None or added is None:
+            return replace(self, added=None)
+        together = tuple(sorted({*self.added, *added}))
+        return replace(self, added=together if len(together) <= _MOST_ADDED else None)
+
+    def limited_to(self, labels: set[str]) -> Revision:
+        if self.added is None:
+            return self
+        return replace(self, added=tuple(sorted(labels.intersection(self.added))))
 
 
 @dataclass(frozen=True)
@@ -44,6 +54,7 @@ class Checkout:
 
     C(ancestors), C(abandoned): commits, separated by blanks. The latter were amended or rebased in this repository.
     C(complete_since): the time of the oldest ancestor, if there are older ones that the list lacks.
+    C(superseded): commits that the user has told it to replace.
     """
 
     commit: str = ""
@@ -54,38 +65,28 @@ class Checkout:
     ancestors: str = ""
     abandoned: str = ""
     complete_since: int = 0
+    superseded: Sequence[str] = ()
 
-    def list_missing(self, revisions: Sequence[Revision]) -> list[Revision]:
-        if not self.ancestors:
-            return []
-        return [revision for revision in revisions if not self._contains(revision)]
+    def is_missing(self, revision: Revision) -> bool:
+        return bool(self.ancestors) and not (self._contains(revision) or self.supersedes(revision))
+
+    def descends_from(self, revision: Revision) -> bool:
+        return revision.commit in self.ancestors.split()
+
+    def supersedes(self, revision: Revision) -> bool:
+        names = tuple(name.lower()[:DIGITS] for name in self.superseded if len(name) >= FEWEST_DIGITS)
+        return revision.commit.startswith(names)
+
+    def may_replace(self, revision: Revision) -> bool:
+        """Return whether it is recent enough to have the changes of a revision under another commit."""
+        return revision.time < self.time or revision.commit == self.commit
 
     def _contains(self, revision: Revision) -> bool:
-        if revision.commit == self.commit:
-            return not revision.uncommitted or revision.place == self.place
-        if revision.commit in self.ancestors.split() or revision.time < self.complete_since:
+        is_own = revision.place == self.place
+        if revision.uncommitted and not is_own and (revision.added or revision.commit == self.commit):
+            # Git cannot tell whether they have been committed since
+            return False
+        if self.descends_from(revision) or revision.time < self.complete_since:
             return True
-        return revision.commit in self.abandoned.split() and revision.time < self.time
-
-    def update_revisions(self, revisions: Sequence[Revision], *, adds: bool, lacks_nothing: bool) -> list[Revision]:
-        """Return the revisions after a run from this checkout.
-
-        C(adds): it declares something new. C(lacks_nothing): it declares all that the record has.
-        """
-        if not self.commit:
-            return list(revisions)
-        own = Revision(self.commit, self.time, self.person, self.place)
-        missing = self.list_missing(revisions)
-        others = []
-        for revision in revisions:
-            if revision.commit == self.commit and revision not in missing:
-                own = revision
-            elif not self.ancestors or (revision in missing and not (lacks_nothing and self._may_replace(revision))):
-                others.append(revision)
-        if adds and self.dirty:
-            own = replace(own, person=self.person, place=self.place, uncommitted=True)
-        return [*others, own][-_MOST_REVISIONS:]
-
-    def _may_replace(self, revision: Revision) -> bool:
-        """After a squash or a rebase, no checkout ever contains the commit that was applied."""
-        return revision.time < self.time or revision.commit == self.commit
+        # a forced push also leaves the commit of a colleague in the reflog
+        return is_own and revision.commit in self.abandoned.split() and revision.time < self.time

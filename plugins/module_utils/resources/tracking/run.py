@@ -13,8 +13,9 @@ from typing import Any
 from ...core.errors import ConnectionLost, ProxmoxError
 from ..batch import Connections
 from . import existing
+from .lineage import Lineage, describe_absence
 from .memory import Memory
-from .record import SERVER, Members, Objects, Record, Shelf, find_directory, mark
+from .record import SERVER, Members, Objects, Record, Shelf, find_directory, label_members, label_objects, mark
 from .revisions import Checkout
 
 OPTION = {"type": "list", "elements": "dict", "default": []}
@@ -66,15 +67,19 @@ def track(connections: Connections, requests: Sequence[Mapping[str, Any]], *, ma
         request = Request(**options)
         try:
             directory = find_directory(request.scope)
-            if directory is None or (request.write and not may_write):
+            if directory is None:
                 continue
             tracker = _Tracker(connections, request, Shelf(directory, connections.module.warn))
             if not request.write:
                 found.undeclared += tracker.undeclared()
                 found.behind += tracker.describe_missing()
-            elif not request.unapproved:
+                continue
+            if request.scope in (CLUSTER, SERVER):
+                for text in tracker.describe_missing():
+                    connections.module.warn(text)
+            if may_write and not request.unapproved:
                 tracker.updated().save()
-            elif tracker.updated().outdated:
+            elif may_write and tracker.updated().outdated:
                 found.unrecorded.append(request.scope)
                 found.unrecorded_members |= tracker.applied_members
         except (ProxmoxError, OSError) as error:
@@ -98,9 +103,6 @@ def recall(connections: Connections, requests: Sequence[Mapping[str, Any]]) -> N
         connections.memory = Memory(Record())
         return
     connections.memory = tracker.make_memory()
-    if request.write:
-        for text in tracker.describe_missing():
-            connections.module.warn(text)
 
 
 class _Tracker:
@@ -110,8 +112,7 @@ class _Tracker:
         self._shelf = shelf
         self._shelf.select(request.name, request.source, request.declared)
         self._former = self._shelf.own.former
-        self._checkout = Checkout(**request.checkout)
-        self._missing = self._checkout.list_missing(shelf.stored.revisions)
+        self._lineage = Lineage(Checkout(**request.checkout), shelf.stored.revisions)
         self._lacking = shelf.stored.list_lacking(request.declared)
         for label in request.untracked:
             kind, _space, identity = label.partition(" ")
@@ -119,10 +120,16 @@ class _Tracker:
             self._lacking.get(kind, {}).pop(identity, None)
 
     def describe_missing(self) -> list[str]:
-        return [revision.describe_absence() for revision in self._missing]
+        lacking = label_objects(self._lacking) | self._label_unlisted_members(self._shelf.stored)
+        return describe_absence(self._lineage.list_ahead(lacking))
+
+    def _label_unlisted_members(self, record: Record) -> set[str]:
+        memory = self._connections.memory
+        listed = self._request.members or (memory.listed if memory else {})
+        return record.label_members() - label_members(listed)
 
     def make_memory(self) -> Memory:
-        return Memory(self._shelf.stored, self._shelf.others.values(), self._lacking if self._missing else None)
+        return Memory(self._shelf.stored, self._shelf.others.values(), self._lacking, self._lineage)
 
     @property
     def applied_members(self) -> Members:
@@ -138,24 +145,27 @@ class _Tracker:
             for identity in former.keys() - {one.identity for one in objects}:
                 del former[identity]
         own, stored = self._shelf.own, self._shelf.stored
-        lacks_objects = bool(self._missing) and self._restore_lacking()
-        adds = own.add_members(self.applied_members) or not stored.has_all(self._request.declared)
+        lacking = self._restore_lacking()
+        own.add_members(self.applied_members)
         own.drop_unknown_members()
-        memory = self._connections.memory if self._request.scope == CLUSTER else None
-        lacks_nothing = not lacks_objects and (memory is None or memory.lists_all_members())
-        own.revisions = self._checkout.update_revisions(stored.revisions, adds=adds, lacks_nothing=lacks_nothing)
+        lacking |= self._label_unlisted_members(own)
+        recorded = own.label_all()
+        own.revisions = self._lineage.update(recorded=recorded, added=recorded - stored.label_all(), lacking=lacking)
         return self._shelf
 
-    def _restore_lacking(self) -> bool:
-        """A checkout that is behind has not dropped the objects that it lacks. Return whether any of them still exists."""
-        is_lacking = False
+    def _restore_lacking(self) -> set[str]:
+        """A checkout that is behind has not dropped the objects that it has never had. Return the labels of those that exist."""
+        restored: set[str] = set()
         for kind, marks in self._lacking.items():
             for identity in marks.keys() & self._former[kind].keys():
-                self._shelf.own.declared[kind][identity] = self._former[kind].pop(identity)
-                is_lacking = True
-        return is_lacking
+                labels = label_objects({kind: {identity: marks[identity]}})
+                if self._lineage.list_protecting(labels):
+                    self._shelf.own.declared[kind][identity] = self._former[kind].pop(identity)
+                    restored |= labels
+        return restored
 
     def undeclared(self) -> Iterator[dict[str, Any]]:
+        is_behind = bool(self.describe_missing())
         for kind, objects in self._existing():
             known = {*self._request.declared[kind], *self._request.accounted.get(kind, ())}
             for one in objects:
@@ -170,8 +180,8 @@ class _Tracker:
                         "id": one.identity,
                         "name": one.name,
                         "keys": one.head,
-                        "former": is_former and not self._missing,
-                        "newer": is_former and bool(self._missing),
+                        "former": is_former and not is_behind,
+                        "newer": is_former and is_behind,
                         "shared": shared,
                     }
 

@@ -2,15 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Entries of C(pve_untracked) that can match no object."""
+"""Entries of C(pve_untracked) and C(pve_superseded_commits) that can match nothing."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from ....module_utils.core.findings import Finding, did_you_mean
 from ....module_utils.resources.all import RESOURCES
 from ....module_utils.resources.tracking.existing import kind_of
+from ....module_utils.resources.tracking.revisions import FEWEST_DIGITS
 from ..inventory import Inventory
 
 _VARIABLE = "pve_untracked"
@@ -34,4 +36,12 @@ def _find_problem(entry: str) -> str | None:
     return None
 
 
-RULES = (untracked,)
+def superseded(inventory: Inventory) -> Iterator[Finding]:
+    for host in inventory.all():
+        for entry in host.get("pve_superseded_commits", ()):
+            if not re.fullmatch(f"[0-9a-fA-F]{{{FEWEST_DIGITS},}}", str(entry)):
+                problem = f"`{entry}` is ignored, because it is not the ID of a commit"
+                yield host.place("pve_superseded_commits").finding(problem, "Copy it from the plan", warning=True)
+
+
+RULES = (untracked, superseded)

@@ -57,6 +57,13 @@ class Team(Cluster):
         self.warned = " ".join(result["warnings"])
         return result.get("done", [])
 
+    def held_back(self, variables):
+        """Return the message of a run that fails without a change."""
+        result = self.attempt(variables)
+        assert (result["failed"], self.writes) == (True, []), result
+        self.warned = " ".join(result["warnings"])
+        return result["msg"]
+
     def plan(self, variables):
         """Return the page as one text. Its lines are in C(lines)."""
         host, call = self.describe(variables)

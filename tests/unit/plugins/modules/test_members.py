@@ -9,6 +9,7 @@ import json
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.pools import Pool
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.users import User
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.guest import GuestFirewall
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.objects import IpSet
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
@@ -17,7 +18,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs i
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.mappings import HardwareMapping
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import tracking
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison, recheck
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, comparison, recheck
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import STEP, Team, vms
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_absent_items import (  # noqa: F401
     errors,
@@ -141,7 +142,6 @@ def test_members_are_recorded_after_an_approval(shared, monkeypatch):
 RULE = {"rule": "near", "type": "node-affinity", "nodes": ["pve1"]}
 LISTS = [
     (Pool, {"poolid": "a"}, "storage", ["local", "spare", "far"], "/pools", {"poolid": "a", "storage": "far"}),
-    (User, {"userid": "eva@pve"}, "groups", ["a", "b", "c"], "/access/users/eva@pve", {"groups": "a,b,c"}),
     (BackupJob, {"id": "job", "schedule": "12:00"}, "vmid", [101, 102, 103], "/cluster/backup/job", None),
     (HaRule, RULE, "resources", ["vm:101", "vm:102", "vm:103"], "/cluster/ha/rules/near", None),
 ]
@@ -151,17 +151,16 @@ LISTS = [
 def test_task_only_removes_what_it_has_listed(team, monkeypatch, resource, item, option, members, path, addition):
     monkeypatch.setattr(HaRule, "ready", lambda *_arguments: None)
     team.call("POST", "/storage", storage="far", type="dir", path="/var/lib/vz")
-    for vmid, group in zip((101, 102, 103), "abc", strict=True):
+    for vmid in (101, 102, 103):
         team.create_by_hand(vmid)
         team.call("POST", "/cluster/ha/resources", sid=f"vm:{vmid}", state="ignored")
-        team.call("POST", "/access/groups", groupid=group)
     team.apply(resource, {**item, option: members[:2]})
     kind = {"type": "node-affinity"} if resource is HaRule else {}
     team.call("PUT", path, **(addition or {option: ",".join(map(str, members)), **kind}))
     config = {resource.module: {"config": [{**item, option: members[:1]}]}}
     result = team.run_module(resources, config=config)
     assert result["done"][0].endswith(f": {option} -{members[1]}")
-    assert ("does not list" in str(result["warnings"])) == (resource is User)
+    assert "does not list" not in str(result["warnings"])
     assert team.apply(resource, {**item, option: members[:1]}) == []
     assert team.apply(resource, {**item, option: members[:1]}, state="replaced") != []
 
@@ -253,15 +252,63 @@ def test_gathered_guests_leave_their_membership_to_the_pools(shared):
     assert "prod" not in str(VirtualMachine().inventory_value(gathered))
 
 
-def test_ip_set_keeps_the_address_of_somebody_else(team):
-    def office(*numbers):
-        return {"name": "office", "members": [{"cidr": f"192.0.2.{number}"} for number in numbers]}
+def office(*numbers):
+    return {"name": "office", "members": [{"cidr": f"192.0.2.{number}"} for number in numbers]}
 
-    team.apply(IpSet, office(1, 2))
-    team.call("POST", "/cluster/firewall/ipset/office", cidr="192.0.2.3", nomatch="1", comment="Printer")
-    assert len(team.apply(IpSet, office(1))) == 1
-    assert team.result["done"] == ["update firewall_ipset office: members -192.0.2.2"]
-    assert "does not list 192.0.2.3" in str(team.result["warnings"])
+
+def eva(**options):
+    groups = [{"groupid": "admins"}, {"groupid": "operators"}]
+    return {"pve_access_groups": groups, "pve_access_users": [{"userid": "eva@pve", **options}]}
+
+
+def list_effects(team, resource, item):
+    step = {"step": "any", "modules": {resource.module: {"config": [item]}}}
+    return [one["effects"] for one in team.run_module(planned_changes, steps=[step])["planned"]]
+
+
+@pytest.mark.parametrize(("groups", "removal"), [(["operators"], "groups -admins"), ([], "groups -admins -operators")])
+def test_group_that_was_granted_by_hand_is_drift(team, groups, removal):
+    team.site(eva(groups=groups))
+    team.call("PUT", "/access/users/eva@pve", groups="admins,operators")
+    assert team.site(eva()) == []
+    page = team.plan(eva(groups=groups))
+    assert (page.count("! user eva@pve"), page.count("loses the permissions of admins")) == (1, 1)
+    assert team.site(eva(groups=groups)) == [f"update user eva@pve: {removal}"]
+
+
+def test_approval_from_before_the_mark_still_covers_the_same_removal(team):
+    team.site(eva(groups=["admins", "operators"]))
+    team.plan(eva(groups=["operators"]))
+    approved = [{**one, "effects": []} for one in team.lines]
+    assert approval.unapproved(team.lines, approved) == []
+    team.plan(eva(groups=[]))
+    assert [one["effects"] for one in approval.unapproved(team.lines, approved)] == [["interrupts"]]
+
+
+@pytest.mark.parametrize("in_batch", [False, True])
+def test_task_sets_groups_and_addresses_as_a_whole(team, in_batch):
+    team.site(eva(groups=["admins", "operators"]))
+    team.apply(IpSet, office(1))
+    team.call("POST", "/cluster/firewall/ipset/office", cidr="192.0.2.3")
+    for resource, item, removal in (
+        (User, {"userid": "eva@pve", "groups": ["operators"]}, "update user eva@pve: groups -admins"),
+        (IpSet, office(1), "update firewall_ipset office: members -192.0.2.3"),
+    ):
+        if in_batch:
+            result = team.run_module(resources, config={resource.module: {"config": [item]}})
+        else:
+            result = team.module(resource, config=[item])
+        assert result["done"] == [removal]
+
+
+def test_only_the_removal_of_an_address_is_marked(team):
+    team.create_by_hand(200)
+    for resource, make_item in ((IpSet, dict), (GuestFirewall, lambda ipset: {"vmid": 200, "ipsets": [ipset]})):
+        team.apply(resource, make_item(office(1, 2)))
+        assert list_effects(team, resource, make_item({"name": "office", "comment": "Ours"})) == [[]]
+        assert list_effects(team, resource, make_item(office(1, 2, 3))) == [[]]
+        assert list_effects(team, resource, make_item(office(1))) == [["interrupts"]]
+        assert list_effects(team, resource, make_item(office())) == [["interrupts"]]
 
 
 def test_mapping_keeps_the_node_of_somebody_else(team):
