@@ -1,7 +1,7 @@
 ---
 # Upgrades all nodes, one after another, and then the backup servers. The guests of a node run on the others in the meantime.
-# pve_plan_file: with --check, write the versions to this JSON file on the controller
-# pve_plan_approved: install the versions in such a file
+# pve_upgrade_plan_file: with --check, write the versions to this JSON file on the controller
+# pve_upgrade_plan_approved: install the versions in such a file
 - name: Validate
   ansible.builtin.import_playbook: validate.yml
 
@@ -33,6 +33,7 @@
     - name: Require recent backups
       baremetal.proxmox.step: {name: upgrade.backups}
       run_once: true
+      register: __pve_upgrade_backups
 
     - name: Look for guests that have not returned
       baremetal.proxmox.node_maintenance:
@@ -67,16 +68,26 @@
   strategy: ansible.builtin.linear
   tags: [upgrade]
   tasks:
-    # One that is off does not hold up the nodes, and is asked again on its turn
-    - name: Look for updates on the backup servers and object gateways
-      baremetal.proxmox.step: {name: upgrade.others}
-      check_mode: true
+    # One that is off or fails does not hold up the nodes, and is asked again on its turn
+    - name: Prepare the backup servers and object gateways
       ignore_unreachable: true
       # It would also apply to an ignored host
       any_errors_fatal: false
-      register: __pve_upgrade_others
+      block:
+        - name: Look for updates on the backup servers and object gateways
+          baremetal.proxmox.step: {name: upgrade.others}
+          check_mode: true
+          register: __pve_upgrade_others
 
-    - name: Stop if a backup server or gateway cannot be upgraded
+        - name: Download the packages on the backup servers and object gateways
+          baremetal.proxmox.step: {name: upgrade.download_others}
+          register: __pve_upgrade_download_others
+      rescue:
+        - name: Continue without the updates of this host
+          ansible.builtin.debug:
+            msg: "{{ inventory_hostname }} cannot get its updates."
+
+    - name: Stop if a backup server or gateway cannot follow the approved plan
       baremetal.proxmox.step: {name: upgrade_plan.failures}
       run_once: true
 
@@ -84,7 +95,7 @@
       baremetal.proxmox.step: {name: upgrade_plan.differences}
       run_once: true
 
-    - name: Download the packages on all hosts
+    - name: Download the packages on all nodes
       baremetal.proxmox.step: {name: upgrade.download}
       register: __pve_upgrade_download
 
@@ -113,6 +124,12 @@
       ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'before_upgrade_node.tasks') }}"
       loop_control: {loop_var: __pve_hook}
+
+    - name: Look for updates that the hooks have made available
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_upgrade
+        tasks_from: after_hooks
+      when: lookup('baremetal.proxmox.due', 'upgrade.follows_hook')
 
     - name: Upgrade the node
       ansible.builtin.include_role:

@@ -130,16 +130,9 @@ def test_saved_plan_is_installed_or_refused(site, tmp_path):
     assert_unchanged(site.converge(*RULES, *approved, playbook="upgrade.yml"))
 
 
-def test_backup_server_only_holds_up_the_nodes_if_it_answers_with_an_error(rack):
-    site, turn = Site(rack), "Bring the guests back"
-    arguments = ("--limit", "pve1,pbs1", "--timeout", "3")
+def test_server_that_is_off_does_not_hold_up_the_nodes(rack):
+    site = Site(rack)
     site.run("pve1", ["rm", "-f", "/etc/apt/sources.list.d/probe.list"])
-    site.run(
-        "pbs1", ["sh", "-c", "echo 'deb http://10.99.0.1:9/debian trixie main' > /etc/apt/sources.list.d/down.list"]
-    )
-    refused = upgrade(site, *arguments)
-    refused.assert_refused("pbs1")
-    assert turn not in refused.output
     rack.cut("pbs1")
-    run = upgrade(site, *arguments)
-    assert turn in run.output and run.recap["pbs1"]["unreachable"], run.output
+    run = upgrade(site, "--limit", "pve1,pbs1", "--timeout", "3")
+    assert "Bring the guests back" in run.output and run.recap["pbs1"]["unreachable"], run.output

@@ -38,7 +38,7 @@ def runner(tmp_path_factory: pytest.TempPathFactory) -> Play:
         ssh.write_text(f'#!/bin/sh\necho "$@" >> {calls}\nexit 255\n')
         ssh.chmod(0o755)
         process = forked_playbook.run(
-            ["-i", str(inventory), f"playbooks/{playbook}", *arguments],
+            ["-i", str(inventory), str(Path("playbooks", playbook)), *arguments],
             cwd=ROOT,
             environment={
                 **os.environ,

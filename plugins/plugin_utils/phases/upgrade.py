@@ -13,15 +13,17 @@ from ansible.utils.display import Display
 from ...module_utils.core.effects import INTERRUPTS, Change
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import listed
+from ...module_utils.core.grouping import some
 from ..updates import request, saved_plan
 from ..validation.raw import plain
-from . import debian, gate
+from . import debian, gate, hooks
 from .context import Data, Host
 from .model import Call, Note, Phase, Work
 
 PHASE = Phase("upgrade", run_by="playbooks/upgrade.yml")
 SERVER = Phase("server_upgrade", hosts="servers", run_by="playbooks/upgrade.yml")
 _FOUND, _EMPTIED, _DONE = "__pve_upgrade_found", "__pve_upgrade_emptied", "__pve_upgrade_done"
+_SHARED_APPROVAL = "pve_plan_approved"
 _VARIABLES = {
     saved_plan.NODE: ("pve_upgrade", "pve_host_kernel"),
     saved_plan.SERVER: ("pbs_server_upgrade", "pbs_server_kernel"),
@@ -44,26 +46,36 @@ def found(host: Host) -> Data:
     return {}
 
 
-def _read_approved(host: Host) -> saved_plan.SavedPlan | None:
+def read_approved(host: Host) -> saved_plan.SavedPlan | None:
     """The artifact comes first: it is what the approver saw, also if the preview was limited by a file."""
     if saved_plan.ARTIFACT in host.run.variables:
         text = str(plain(host.run.variables[saved_plan.ARTIFACT])).removeprefix(saved_plan.ARTIFACT_PREFIX)
         return saved_plan.SavedPlan.from_text(text, saved_plan.ARTIFACT)
-    if request.is_extra(saved_plan.VARIABLE, host.run.loader):
-        return saved_plan.SavedPlan.from_file(host.values.get(saved_plan.VARIABLE, ""))
-    # a variable of the nodes' group also binds the other hosts
-    for source in (host, *map(host.run.host, host.run.nodes[:1])):
-        if path := source.values.get(saved_plan.VARIABLE):
-            return _read_from_inventory(path)
+    if (path := _find_path(host, saved_plan.VARIABLE)) is not None:
+        return saved_plan.SavedPlan.from_file(path, saved_plan.VARIABLE)
+    if (path := _find_path(host, _SHARED_APPROVAL)) is not None:
+        return _read_shared(path, is_extra=request.is_extra(_SHARED_APPROVAL, host.run.loader))
     return None
 
 
-def _read_from_inventory(path: str) -> saved_plan.SavedPlan | None:
-    """An inventory may name the plan of site.yml, which does not hold up an upgrade."""
+def _find_path(host: Host, variable: str) -> str | None:
+    """A variable of the nodes' group also binds the other hosts. An empty extra variable does not pass for no approval."""
+    if request.is_extra(variable, host.run.loader):
+        return str(host.values.get(variable, ""))
+    for source in (host, *map(host.run.host, host.run.nodes[:1])):
+        if path := source.values.get(variable):
+            return str(path)
+    return None
+
+
+def _read_shared(path: str, *, is_extra: bool) -> saved_plan.SavedPlan | None:
+    """An inventory or a job may name the plan of site.yml for every playbook, which does not hold up an upgrade."""
     try:
-        return saved_plan.SavedPlan.from_file(path)
+        return saved_plan.SavedPlan.from_file(path, _SHARED_APPROVAL)
     except InputError as error:
-        Display().warning(f"{error} The inventory sets that variable, so upgrade.yml goes on without an approval.")
+        if is_extra and not saved_plan.is_plan_of_site(path):
+            raise
+        Display().warning(f"{error.message} It is left to site.yml, and upgrade.yml goes on without an approval.")
         return None
 
 
@@ -78,7 +90,7 @@ def _options(host: Host, role: str) -> dict[str, Any]:
 def _search(host: Host, role: str) -> Work:
     """For the latest versions, or for the approved ones."""
     options = _options(host, role)
-    if approved := _read_approved(host):
+    if approved := read_approved(host):
         options["versions"] = [entry.as_dict() for entry in approved.for_host(host.name, role).versions]
         options["unlisted"] = host.values["pve_upgrade_unlisted"]
         if host.name not in approved.hosts[role]:
@@ -97,7 +109,7 @@ def _kernel_options(host: Host, role: str) -> dict[str, Any] | None:
     """Return None unless old kernels are to be removed."""
     if not host.values["pve_upgrade_remove_kernels"] or role == saved_plan.GATEWAY:
         return None
-    approved = _read_approved(host)
+    approved = read_approved(host)
     return {"only": list(approved.for_host(host.name, role).kernels)} if approved else {}
 
 
@@ -167,7 +179,7 @@ def kernel_forecast(host: Host) -> Work:
 
 @PHASE.step("guest_backup", once=True)
 def backups(host: Host) -> Work:
-    due = any(_has_packages(host.run.host(name)) for name in host.run.play)
+    due = any(found(node) and _has_packages(node) for node in map(host.run.host, host.run.play))
     if due and "pve_upgrade_backup_max_age" in host.values:
         options = host.values.pick(max_age="pve_upgrade_backup_max_age", storage="pve_upgrade_backup_storage")
         yield Call({"running": True, "create": "storage" in options, **options})
@@ -175,8 +187,46 @@ def backups(host: Host) -> Work:
 
 @PHASE.step("node_upgrade")
 def download(host: Host) -> Work:
-    if _downloads_early(host):
+    if role_of(host) == saved_plan.NODE and _downloads_early(host):
+        yield from _fixed(host, saved_plan.NODE, download_only=True)
+
+
+@PHASE.step("node_upgrade")
+def download_others(host: Host) -> Work:
+    """On backup servers and object gateways."""
+    if role_of(host) != saved_plan.NODE and _downloads_early(host):
         yield from _fixed(host, role_of(host), download_only=True)
+
+
+@PHASE.decision
+def follows_hook(host: Host) -> bool:
+    """In check mode, a hook has changed nothing."""
+    return bool(hooks.listed(host, "before", ["upgrade_node"])) and not host.run.check_mode
+
+
+@PHASE.decision
+def looks_again(host: Host) -> bool:
+    """After a hook, which may have changed holds, pins or repositories."""
+    return read_approved(host) is None
+
+
+@PHASE.step("node_upgrade", reads=True)
+def latest(host: Host) -> Work:
+    """In check mode. It tells what the node would get after its hooks if it was not bound by an approved plan."""
+    if read_approved(host):
+        yield Call(_options(host, saved_plan.NODE))
+
+
+@PHASE.step(reads=True)
+def unapproved(host: Host) -> Work:
+    answer = host.answer("upgrade.latest")
+    planned = {package["name"]: package["to"] for package in found(host)["packages"]}
+    updates = [
+        f"{one['name']} {one['to']}" for one in answer.get("packages", ()) if planned.get(one["name"]) != one["to"]
+    ]
+    if updates:
+        warning = f"{host.name}: after its hooks, the node has updates that this run does not install: {some(updates)}."
+        yield Call(returns={"warnings": [f"{warning} To install them, run upgrade.yml without an approved plan."]})
 
 
 @PHASE.step("node_upgrade")

@@ -23,6 +23,7 @@ from .page import for_approval, page
 
 PHASE = Phase("upgrade_plan", run_by="playbooks/upgrade.yml")
 _MOST_DIFFERENCES = 5
+_FILE, _FAIL = "pve_upgrade_plan_file", "pve_upgrade_plan_fail"
 
 
 def _line(host: Host, step: str, change: Change, **more: object) -> dict[str, Any]:
@@ -75,13 +76,27 @@ def _summarize(changes: Sequence[Any]) -> str:
     return f"upgrade.yml would change {listed(hosts)}." if hosts else "No host has updates."
 
 
+def _warn(text: str) -> Call:
+    return Call(returns={"warnings": [text]})
+
+
+def _list_failed(run: Run) -> list[str]:
+    """Return the backup servers and gateways that have answered with an error."""
+    names = []
+    for name in run.play:
+        if any(run.host(name).answer(step).get("failed") for step in ("upgrade.others", "upgrade.download_others")):
+            names.append(name)
+    return names
+
+
 @PHASE.step(reads=True)
 def failures(host: Host) -> Work:
-    """The task that asks backup servers and gateways lets the other hosts go on."""
-    run = host.run
-    dropped = [name for name in run.variables["ansible_play_hosts_all"] if name not in run.play]
-    if names := [name for name in dropped if run.host(name).answer("upgrade.others").get("failed")]:
+    """An approved plan is installed as a whole or not at all."""
+    names = _list_failed(host.run)
+    if any(upgrade.read_approved(host.run.host(name)) for name in names):
         yield Problem(f"{listed(names)} cannot be upgraded, so no host is. Fix the error above, or use --limit.")
+    elif names:
+        yield _warn(f"{listed(names)} cannot be upgraded now. The run tries again after the nodes.")
 
 
 @PHASE.step(reads=True)
@@ -105,7 +120,7 @@ def differences(host: Host) -> Work:
     if texts:
         rest = f" and {len(texts) - _MOST_DIFFERENCES} more" if texts[_MOST_DIFFERENCES:] else ""
         warning = f"The nodes will have different versions of {listed(texts[:_MOST_DIFFERENCES])}{rest}."
-        yield Call(returns={"warnings": [f"{warning} Check their repositories, holds and pins."]})
+        yield _warn(f"{warning} Check their repositories, holds and pins.")
 
 
 @PHASE.decision
@@ -119,10 +134,28 @@ def messages(host: Host) -> list[dict[str, object]]:
     return [{"label": f"{number} of {len(parts)}", "lines": part} for number, part in enumerate(parts, 1)]
 
 
+def _find_file(host: Host) -> str:
+    """In the inventory, the variable of plan.yml is only meant for that playbook."""
+    if path := host.values.get(_FILE):
+        return str(path)
+    return str(host.values.get("pve_plan_file", "")) if request.is_extra("pve_plan_file", host.run.loader) else ""
+
+
+@PHASE.step(reads=True)
+def destination(host: Host) -> Work:
+    """A job may pass the same variables to every playbook."""
+    path = _find_file(host)
+    if path and saved_plan.is_plan_of_site(path):
+        text = f"'{path}' has a plan of site.yml, so the plan of the upgrade is not saved. Set {_FILE} to another file."
+        yield Problem(text) if host.values.get(_FILE) else _warn(text)
+    elif path and (names := _list_failed(host.run)):
+        yield _warn(f"The plan is not saved, because it would lack {listed(names)}.")
+
+
 @PHASE.step("ansible.builtin.copy", reads=True)
 def file(host: Host) -> Work:
-    path = host.values.get("pve_plan_file")
-    if path and request.is_extra("pve_plan_file", host.run.loader):
+    path = _find_file(host)
+    if path and not list(destination(host)):
         content = json.dumps(_list_lines(host.run), indent=4, sort_keys=True) + "\n"
         # Ansible would take the directory of the playbook
         yield Call({"content": content, "dest": os.path.realpath(os.path.expanduser(path)), "mode": "0644"})
@@ -135,6 +168,8 @@ def returned(host: Host) -> dict[str, str]:
 
 @PHASE.step(reads=True)
 def verdict(host: Host) -> Work:
-    wanted = host.values.get("pve_plan_fail") and request.is_extra("pve_plan_fail", host.run.loader)
-    if wanted and (changes := _list_changes(host.run)):
-        yield Problem(f"pve_plan_fail: {_summarize(changes)}")
+    changes = _list_changes(host.run)
+    if changes and host.values.get(_FAIL):
+        yield Problem(f"{_FAIL}: {_summarize(changes)}")
+    elif changes and host.values.get("pve_plan_fail") and request.is_extra("pve_plan_fail", host.run.loader):
+        yield _warn(f"pve_plan_fail only applies to plan.yml. To make upgrade.yml --check fail, set {_FAIL}.")

@@ -19,13 +19,13 @@ from ...module_utils.core.errors import InputError
 from ...module_utils.maintenance.updates.versions import Versions
 from ...module_utils.node.debian_versions import is_newer
 
-VARIABLE = "pve_plan_approved"
+VARIABLE = "pve_upgrade_plan_approved"
 # Not proxmox_plan: a workflow may have both a deployment and an upgrade. One text, so that 1.10 does not arrive as 1.1.
 ARTIFACT = "proxmox_upgrade_plan"
 ARTIFACT_PREFIX = "json:"
 NODE, SERVER, GATEWAY = "node", "backup server", "object gateway"
 PACKAGES, UNCHANGED, KERNELS = "upgrade.packages", "upgrade.unchanged", "upgrade.kernels"
-_WRITE_ONE = "Write one with upgrade.yml --check -e pve_plan_file=FILE."
+_WRITE_ONE = "Write one with upgrade.yml --check -e pve_upgrade_plan_file=FILE."
 
 
 @dataclass(frozen=True)
@@ -44,8 +44,8 @@ class SavedPlan:
     hosts: Mapping[str, Mapping[str, HostPlan]]
 
     @classmethod
-    def from_file(cls, path: str) -> SavedPlan:
-        source = f"{VARIABLE}: '{path}'"
+    def from_file(cls, path: str, variable: str) -> SavedPlan:
+        source = f"{variable}: '{path}'"
         try:
             content = Path(path).expanduser().read_bytes()
         except OSError as error:
@@ -86,6 +86,18 @@ class SavedPlan:
             for entry in plan.versions:
                 by_release.setdefault(entry.release, []).append(entry)
         return HostPlan([_merge(release, entries) for release, entries in by_release.items()], sorted(kernels))
+
+
+def is_plan_of_site(path: str) -> bool:
+    """Return whether plan.yml has written the file. Its plan may be empty, which that of an upgrade never is."""
+    file = Path(path).expanduser()
+    try:
+        lines = json.loads(file.read_bytes()) if file.is_file() else None
+    except (OSError, ValueError):
+        return False
+    if not isinstance(lines, list):
+        return False
+    return all(isinstance(line, dict) and "change" in line and "role" not in line for line in lines)
 
 
 def _is_line(line: object) -> bool:

@@ -11,6 +11,10 @@
     label: "{{ item.label }}"
   run_once: true
 
+- name: Check whether the plan can be saved
+  baremetal.proxmox.step: {name: upgrade_plan.destination}
+  run_once: true
+
 - name: Write the plan to a file
   baremetal.proxmox.step: {name: upgrade_plan.file}
   delegate_to: localhost
@@ -25,6 +29,6 @@
     aggregate: false
   run_once: true
 
-- name: Fail with pve_plan_fail if there is something to do
+- name: Fail with pve_upgrade_plan_fail if there is something to do
   baremetal.proxmox.step: {name: upgrade_plan.verdict}
   run_once: true

@@ -27,11 +27,16 @@ _WRITTEN = (
     "pve_install_known_hosts",
     "pve_gather_directory",
     "pve_plan_file",
+    "pve_upgrade_plan_file",
     "pve_preflight_artifact",
     "pve_report_files",
     "pve_accept_files",
 )
-_ARTIFACTS = {"pve_plan_file": "proxmox_plan", "pve_preflight_artifact": "proxmox_preflight"}
+_ARTIFACTS = {
+    "pve_plan_file": "proxmox_plan",
+    "pve_upgrade_plan_file": "proxmox_upgrade_plan",
+    "pve_preflight_artifact": "proxmox_preflight",
+}
 _PASSWORD = re.compile(
     r"""\b(?:lookup|query|q)\s*\(\s*['"](?:ansible\.(?:builtin|legacy)\.)?password['"]\s*,[\s(\[]*"""
 )

@@ -116,7 +116,7 @@ def test_approval_of_the_nodes_binds_a_host_of_a_role_that_the_plan_lacks(saved)
         ("upgrade.download", "pve1", {"download_only": True}),
         ("upgrade.confirm", "pve1", {"download_only": True}),
         ("upgrade.packages", "pve1", {}),
-        ("upgrade.download", "pbs1", {"download_only": True}),
+        ("upgrade.download_others", "pbs1", {"download_only": True}),
         ("server_upgrade.install", "pbs1", {}),
     ],
 )
@@ -136,7 +136,7 @@ def test_gateway_only_upgrades_its_daemon():
 
 def test_server_is_only_asked_again_if_it_was_off():
     off = {"pbs1": {"__pve_upgrade_others": {"unreachable": True}}}
-    assert calls("server_upgrade.updates", "pbs1", TEST_CLUSTER) == calls("upgrade.download", "pbs1", off) == []
+    assert calls("server_upgrade.updates", "pbs1", TEST_CLUSTER) == calls("upgrade.download_others", "pbs1", off) == []
     assert calls("server_upgrade.updates", "pbs1", off) == [{"accept": []}]
 
 
@@ -159,18 +159,47 @@ def test_kernels_are_removed_on_request_and_as_approved(saved):
     ("content", "named"),
     [
         (None, "cannot be read"),
-        *((text, "is not a plan of upgrade.yml") for text in ("", "[]", "{}", "[1]", json.dumps([SITE_LINE]))),
+        *((text, "is not a plan of upgrade.yml") for text in ("", "{}", "[1]")),
         (lambda text: text.replace('"1.10"', "1.10"), "jq: expected a version in quotes"),
         (lambda text: text.replace('"jq"', '"jq *"'), "expected a package name"),
         (lambda text: text.replace('"release"', '"suite"'), "is not a plan of upgrade.yml"),
     ],
 )
-def test_unusable_file_is_refused(saved, tmp_path, content, named):
+@pytest.mark.parametrize("variable", ["pve_plan_approved", "pve_upgrade_plan_approved"])
+def test_unusable_file_is_refused(saved, tmp_path, content, named, variable):
     file = tmp_path / "other.json"
     if content is not None:
         file.write_text(content((tmp_path / "updates.json").read_text()) if callable(content) else content)
-    with pytest.raises(InputError, match=f"pve_plan_approved: '{file}'.*{named}"):
-        calls("upgrade.look", "pve1", {"pve1": {}}, pve_plan_approved=str(file))
+    with pytest.raises(InputError, match=f"{variable}: '{file}'.*{named}"):
+        calls("upgrade.look", "pve1", {"pve1": {}}, **{variable: str(file)})
+
+
+@pytest.mark.parametrize("content", [[], [SITE_LINE]])
+def test_job_may_pass_the_variables_of_site_yml(tmp_path, content):
+    file = tmp_path / "plan.json"
+    file.write_text(json.dumps(content))
+    job = {"pve_plan_approved": str(file), "pve_plan_file": str(file), "pve_plan_fail": True}
+    assert calls("upgrade.look", "pve1", {"pve1": {}}, **job) == [{"accept": []}]
+    assert calls("upgrade_plan.file", "pve1", TEST_CLUSTER, **job) == []
+    for step in ("destination", "verdict"):
+        task = tasks.task(run("pve1", TEST_CLUSTER, **job), f"upgrade_plan.{step}")
+        assert (task.problems, "pve_upgrade_plan_f" in task.calls[0].returns["warnings"][0]) == ([], True)
+    with pytest.raises(InputError, match=r"is not a plan of upgrade\.yml"):
+        calls("upgrade.look", "pve1", {"pve1": {}}, pve_upgrade_plan_approved=str(file))
+    assert tasks.task(run("pve1", TEST_CLUSTER, pve_upgrade_plan_file=str(file)), "upgrade_plan.destination").problems
+
+
+def test_own_variables_come_first(saved):
+    own = {"pve_upgrade_plan_file": saved, "pve_upgrade_plan_approved": saved}
+    hosts = {**TEST_CLUSTER, "pve1": {**TEST_CLUSTER["pve1"], **own}}
+    job = {"pve_plan_file": "site.json", "pve_plan_approved": "site.json"}
+    assert calls("upgrade_plan.file", "pve1", hosts, **job)[0]["dest"] == saved
+    assert calls("upgrade.others", "pbs1", hosts, **job)[0]["versions"] == SERVER["versions"]
+
+
+def test_plan_is_not_saved_without_a_server_that_has_failed(saved):
+    hosts = {**TEST_CLUSTER, "pbs1": {"__pve_upgrade_others": {"failed": True}}}
+    assert calls("upgrade_plan.file", "pve1", hosts, pve_plan_file=saved) == []
 
 
 def test_empty_approval_is_not_taken_for_none():
@@ -192,7 +221,7 @@ def test_different_new_versions_are_named_before_the_first_drain():
 
 @pytest.mark.parametrize(("host", "fails"), [("pve1", True), ("pve2", False)])
 def test_plan_fail_reports_pending_updates(host, fails):
-    task = tasks.task(run(host, {host: TEST_CLUSTER[host]}, pve_plan_fail=True), "upgrade_plan.verdict")
+    task = tasks.task(run(host, {host: TEST_CLUSTER[host]}, pve_upgrade_plan_fail=True), "upgrade_plan.verdict")
     assert bool(task.problems) is fails
 
 
