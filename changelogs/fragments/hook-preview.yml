@@ -11,7 +11,7 @@ security_fixes:
     The preview no longer evaluates lookups in texts that come from a host, such as the registered result of a task.
 minor_changes:
   - Hooks have facts. Runs without hooks gather none.
-  - ``node_info`` has the new group ``private_paths``.
+  - The module ``node_info`` has the new group ``private_paths``.
 bugfixes:
   - >-
     ``plan.yml`` really ran a task that has ``check_mode: false`` and relies on ``ansible_check_mode`` to do no harm. Such a task now

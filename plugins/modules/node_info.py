@@ -28,7 +28,8 @@ options:
       - V(private_paths), added in 0.7.0, searches the system's directories for files that not all users may read.
     type: list
     elements: str
-    choices: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api, health, strays, private_paths]
+    choices: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api, health, strays,
+      private_paths]
     default: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api]
   packages:
     description: Debian packages whose versions to return.
