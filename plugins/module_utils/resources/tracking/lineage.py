@@ -69,6 +69,9 @@ class Lineage:
                 edits = edits.including(revision.added)
             elif self._stays(stored, revision, lacking):
                 others.append(revision)
+            elif checkout.dirty and stored in self._missing:
+                # such as a squash that is not committed yet: the commit itself may lack them
+                edits = edits.including(revision.added)
             else:
                 own = own.including(revision.added)
         return self._shorten([*others, own, *([edits] if edits.has_added else [])])

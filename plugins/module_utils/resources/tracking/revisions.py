@@ -83,7 +83,7 @@ class Checkout:
 
     def _contains(self, revision: Revision) -> bool:
         is_own = revision.place == self.place
-        if revision.uncommitted and not is_own and (revision.added or revision.commit == self.commit):
+        if revision.uncommitted and not is_own and (revision.has_added or revision.commit == self.commit):
             # Git cannot tell whether they have been committed since
             return False
         if self.descends_from(revision) or revision.time < self.complete_since:

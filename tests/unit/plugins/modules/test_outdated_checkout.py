@@ -255,3 +255,21 @@ def test_second_inventory_leaves_the_record_of_the_first(team, ana):
     team.site(second)
     assert "`other` gets a record of its own" in team.warned
     assert team.record.read_text() == before
+
+
+def test_uncommitted_squash_does_not_credit_a_guest_to_the_commit_before_it(team, ana, ben, tmp_path):
+    ana.commit()
+    team.site(inventory(ana, 120, 141))
+    ben.commit()
+    carl = Clone(tmp_path / "carl", ben)
+    (ben.directory / "guests.yml").touch()
+    team.site(inventory(ben, 120, 141))
+    assert "pve_guest_remove" not in team.plan(inventory(carl, 120))
+
+
+def test_uncommitted_guest_in_a_record_of_0_6_0_outlasts_a_colleagues_commit(team, ana, ben):
+    (ana.directory / "guests.yml").touch()
+    team.site(inventory(ana, 120, 141))
+    as_written_by_0_6_0(team.record)
+    ben.commit()
+    assert "pve_guest_remove" not in team.plan(inventory(ben, 120))
