@@ -94,6 +94,8 @@ class CallbackModule(CallbackBase):
             tolerance=str(task.ignore_errors) if is_own_tolerance else "",
             leaves_check_mode=definitions.leaves_check_mode(task),
             sets=definitions.effects(task),
+            verdicts=definitions.verdicts(task),
+            looks_up_sources=definitions.looks_up_sources(task),
             changed_hosts=sorted({outcome.host for outcome in self.outcomes}),
         )
 

@@ -50,7 +50,7 @@ class Result:
 class Project:
     def __init__(self, path, tasks, hosts=("pve1",)):
         self.path, self.hosts, self.hooks = path, hosts, [HOOK]
-        self.facts = {"ansible_os_family": "Debian"}
+        self.facts = {"ansible_os_family": "Debian", "ansible_vmbr0.10": {"device": "vmbr0.10"}}
         self.seen = {name: node(1) for name in hosts}
         self.write("hooks/site.yml", tasks)
         self.write("password", "password")

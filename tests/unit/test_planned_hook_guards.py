@@ -31,6 +31,11 @@ DEPENDENT = """
 - {name: Template, template: {src: mode.j2, dest: "{{ home }}/h"}, check_mode: false}
 - {name: Loop, command: "touch {{ home }}/{{ item }}", check_mode: false, loop: "{{ [] if ansible_check_mode else ['i'] }}"}
 - {include_role: {name: own}}
+- {name: Secret name, command: "{{ one_pass }} {{ home }}/m", check_mode: false,
+   vars: {one_pass: "{{ ansible_check_mode | ternary('true', 'touch') }}"}}
+- {stat: {path: /}, register: probe, changed_when: not ansible_check_mode}
+- {name: Judged, command: "touch {{ home }}/n", check_mode: false, when: probe is changed}
+- {name: Lookup, debug: {msg: "{{ lookup('pipe', 'touch ' ~ home ~ '/o') }}"}, when: not ansible_check_mode}
 - {name: Reads, command: "touch {{ home }}/../read", check_mode: false, changed_when: false}
 - {meta: end_host, when: ansible_check_mode}
 - {name: After the end, command: "touch {{ home }}/k", check_mode: false}
@@ -48,19 +53,20 @@ def test_no_task_runs_that_check_mode_would_hold_back(tmp_path):
     project.write("roles/own/handlers/main.yml", '- {name: Handler, command: "touch {{ home }}/l", check_mode: false}')
     result = project.passed()
     assert (list((tmp_path / "pve1").iterdir()), (tmp_path / "read").exists()) == ([], True)
-    assert names(one for one in result.lines if one["kind"] == "change") == ["Simulated"]
+    assert names(one for one in result.lines if one["kind"] == "change") == ["Simulated", "stat"]
     assert names(one for one in result.lines if "ansible_check_mode" in one.get("summary", "")) == [
         *("Argument", "Condition", "Keyword", "Variable", "Fact", "Block", "Included", "Template", "Loop"),
-        *("After the end", "Handler"),
+        *("Secret name", "Judged", "Lookup", "After the end", "Handler"),
     ]
     project.write("plan.json", json.dumps(result.lines))
     project.passed("-e", "pve_plan_approved=plan.json", deploy=True)
-    assert "".join(sorted(file.name for file in (tmp_path / "pve1").iterdir())) == "abcdefghijkl"
+    assert "".join(sorted(file.name for file in (tmp_path / "pve1").iterdir())) == "abcdefghijklmno"
 
 
 UNIT = """
 - {name: Write, copy: {content: "{{ greeting | default('hello') }}", dest: "{{ home }}/unit"}}
-- {name: Start, slurp: {src: "{{ home }}/unit"}, ignore_errors: "{{ ansible_check_mode }}"}
+- {name: Start, slurp: {src: "{{ home }}/unit"}, ignore_errors: "{{ ansible_check_mode }}", register: started}
+- {name: Uses it, copy: {content: a, dest: "{{ home }}/used"}, when: started is not skipped}
 - {name: Later, copy: {content: a, dest: "{{ home }}/later"}}
 """
 
@@ -78,6 +84,7 @@ def test_task_that_only_ignores_errors_in_check_mode_costs_no_other_line(tmp_pat
     assert list(zip(names(lines), (one["kind"] for one in lines), strict=True)) == [
         ("Write", "change"),
         ("Start", "unknown"),
+        ("Uses it", "unknown"),
         ("Later", "change"),
         ("Second", "change"),
     ]
@@ -105,6 +112,11 @@ PRIVATE = """
 - {name: Read, copy: {content: "{{ token_file.content | b64decode }}", dest: "{{ home }}/a"}}
 - {command: "cat {{ home }}/token", register: printed, check_mode: false, changed_when: false}
 - {name: Printed, copy: {content: "{{ printed.stdout }}", dest: "{{ home }}/b"}}
+- {shell: "cat {{ home }}/to*", register: matched, check_mode: false, changed_when: false}
+- {name: Matched, copy: {content: "{{ matched.stdout }}", dest: "{{ home }}/k"}}
+- {name: Into a directory, copy: {src: token, dest: "{{ home }}/"}}
+- {name: By default, copy: {content: "{{ word }}", dest: "{{ home }}/l"}, module_defaults: {copy: {mode: "0600"}}}
+- {name: With file, copy: {content: "{{ item }}", dest: "{{ home }}/m"}, with_file: on-controller, loop_control: {label: x}}
 - {name: Abbreviated, copy: {content: "{{ smtp_pass }}", dest: "{{ home }}/c"}}
 - {name: Nested, copy: {content: "{{ mailer | to_json }}", dest: "{{ home }}/d"}}
 - {name: Replaced, copy: {content: new, dest: "{{ home }}/token", mode: "0644"}}
@@ -125,12 +137,13 @@ def test_no_content_of_a_private_file_is_shown(tmp_path):
     for name in ("pve1/token", "hooks/on-controller"):
         project.write(name, secret)
         (tmp_path / name).chmod(0o600)
+    project.write("hooks/token", "another")
     (tmp_path / "pve1/closed").mkdir(0o750)
     (tmp_path / "pve1/public").mkdir()
     variables = {"smtp_pass": secret, "word": secret, "mailer": {"server": "mail", "password": secret}}
     project.write("group_vars/pve.yml", json.dumps(variables))
     result = project.passed("--diff", deploy=True)
-    assert len(result.lines) == 13 and (tmp_path / "pve1/b").read_text() == secret
+    assert len(result.lines) == 17 and (tmp_path / "pve1/b").read_text() == secret
     assert secret not in result.output + json.dumps(result.lines)
     assert result.of("Open")["new"][f"{tmp_path}/pve1/j (item 1)"] == ["public"] and "+public" in result.output
 
@@ -153,6 +166,9 @@ COVERED = """
 - {name: Keys, lineinfile: {path: "{{ home }}/keys", line: "{{ item }}", create: true}, loop: "{{ ssh_keys }}"}
 - {name: Private keys file, template: {src: keys.j2, dest: "{{ home }}/authorized_keys", mode: "0600"}}
 - {name: Key file, copy: {content: "{{ admin_key }}", dest: "{{ home }}/admin", mode: "0600"}}
+- {name: Included, template: {src: outer.j2, dest: "{{ home }}/outer", mode: "0440"}}
+- {name: Peer, copy: {content: "{{ peer_public_key }} {{ agent_auth }}", dest: "{{ home }}/peer"}}
+- {name: Credentials, copy: {content: "{{ db_credentials | to_json }}", dest: "{{ home }}/db"}}
 - {name: Environment, command: "true", environment: {SERVER: "{{ agent_server }}"}}
 - {name: Stable, copy: {content: "{{ agent_auth }} {{ ansible_facts.os_family }} {{ inventory_dir }}", dest: "{{ home }}/stable"}}
 """
@@ -165,15 +181,19 @@ def test_approval_covers_every_value_that_is_no_secret(tmp_path):
             "agent_server": server,
             "agent": {"server": server, "password": secret},
             "ssh_keys": [key],
+            "peer_public_key": server,
+            "db_credentials": {"server": server, "word": secret},
             "users": [{"name": "mira", "ssh_key": key, "password": secret}],
             "admin_key": "{{ lookup('file', 'admin.pub') }}",
         }
         project.write("hooks/admin.pub", key)
+        project.write("hooks/inner.j2", server)
         project.write("group_vars/pve.yml", f"{yaml.safe_dump(variables)}agent_auth: !vault |\n  {auth}\n")
         return project.passed()
 
     project = Project(tmp_path, COVERED)
     project.write("hooks/agent.j2", "server = {{ agent_server }}\nauth = {{ agent_auth }}\n")
+    project.write("hooks/outer.j2", "{% include 'inner.j2' %}")
     project.write("hooks/sudo.j2", "monitoring {{ agent_server }}=(root) ALL\n")
     project.write("hooks/keys.j2", "{% for user in users %}{{ user.ssh_key }}\n{% endfor %}")
     approved = plan("one.example.org", KEY, SECRETS["inline"])
@@ -228,7 +248,11 @@ def test_facts_of_a_lying_host_set_no_variable_and_run_no_code(tmp_path, monkeyp
 
 def test_facts_keep_interfaces_but_no_settings():
     facts = {"ansible_vmbr0": {"device": "vmbr0"}, "ansible_ssh_host_key_ed25519_public": "AAAA"}
-    settings = {"ansible_user": "x", "ansible_ssh_common_args": "x", "ansible_python_interpreter": {"device": "x"}}
+    settings = {
+        "ansible_user": {"device": "user"},
+        "ansible_ssh_common_args": "x",
+        "ansible_python_interpreter": {"device": "x"},
+    }
     assert host_facts.select({**facts, **settings, "pve_task_hooks": {"device": "x"}}) == facts
 
 
@@ -266,3 +290,12 @@ def test_modes():
     assert [
         mode for mode in [*closed, *public] if private_files.list_made_private("copy", {"dest": "/a", "mode": mode})
     ] == closed
+
+
+def test_variable_that_one_host_sets_for_all_holds_back_tasks_on_each(tmp_path):
+    tasks = """
+    - {set_fact: {verb: "{{ ansible_check_mode | ternary('true', 'touch') }}"}, run_once: true}
+    - {command: "{{ verb }} {{ home }}/a", check_mode: false}
+    """
+    Project(tmp_path, tasks, hosts=("pve1", "pve2")).passed()
+    assert list(tmp_path.glob("pve*/a")) == []

@@ -40,6 +40,11 @@ class PrivatePaths:
             return True
         return self.covers_by_name(path) or self.covers_by_name(str(resolved))
 
+    def covers_inside(self, directory: str) -> bool:
+        """Return whether C(paths) has a directory, or anything below it."""
+        start = f"{_resolve(directory, self.links)}/".replace("//", "/")
+        return any(f"{path}/".startswith(start) for path in self.paths)
+
     def covers_by_name(self, path: str) -> bool:
         """Return whether C(paths) has a file or one of its directories."""
         return any(str(place) in self.paths for place in (PurePosixPath(path), *PurePosixPath(path).parents))

@@ -27,6 +27,7 @@ _READ_A_FILE = ("include_vars", "script")
 _ENCRYPTED = "{{ vault_value }}"
 # Names that no user gives to a variable. They stand for the effects of a task on later tasks, and on handlers.
 _REACHED, _NOTIFIED = "_task_is_reached", "_handler_is_notified"
+IMPLIED_NAMES = (_REACHED, _NOTIFIED)
 _END_A_HOOK = ("assert", "fail", "meta")
 
 
@@ -42,7 +43,7 @@ def module_of(task: Task) -> str:
 
 def texts(task: Task) -> list[str]:
     """Return the texts of its arguments, and of its own loop and those that have included it."""
-    values = [task.args, task.loop, task.environment]
+    values = [task.args, task.loop, task.environment, task.module_defaults, task.delegate_to, task.become_user]
     files = [task.get_path().rpartition(":")[0], hook_of(task)["tasks"]]
     include = task.get_first_parent_include()
     while include is not None and hook_of(include):
@@ -55,7 +56,7 @@ def texts(task: Task) -> list[str]:
 
 def controls(task: Task) -> list[str]:
     """Return the texts that decide whether it runs, and in which mode: its own, and those of the tasks that have included it."""
-    conditions, values = [_REACHED, *task.when], [task.check_mode, task.delegate_to]
+    conditions, values = [_REACHED, *task.when], [task.check_mode]
     if isinstance(task, Handler):
         conditions.append(_NOTIFIED)
     include = task.get_first_parent_include()
@@ -63,7 +64,15 @@ def controls(task: Task) -> list[str]:
         conditions += include.when
         values.append(include.args)
         include = include.get_first_parent_include()
-    return [*(f"{{{{ {condition} }}}}" for condition in texts_in(conditions)), *texts_in(values)]
+    return [*_as_templates(conditions), *texts_in(values)]
+
+
+def verdicts(task: Task) -> list[str]:
+    return _as_templates([task.changed_when, task.failed_when, task.until])
+
+
+def _as_templates(conditions: object) -> list[str]:
+    return [f"{{{{ {condition} }}}}" for condition in texts_in(conditions)]
 
 
 def leaves_check_mode(task: Task) -> bool:
@@ -74,13 +83,20 @@ def leaves_check_mode(task: Task) -> bool:
 def paths(task: Task) -> dict[str, object]:
     """Return the arguments that name files or their mode. All of them may be one template."""
     names = private_files.ARGUMENTS if task.action in FREEFORM_ACTIONS else (*private_files.ARGUMENTS, *FREE_FORM)
-    return {name: task.args[name] for name in names if name in task.args}
+    given: dict[str, object] = {}
+    for defaults in task.module_defaults or ():
+        for module, arguments in defaults.items():
+            if str(module).rpartition(".")[2] == module_of(task) and isinstance(arguments, Mapping):
+                given |= arguments
+    given |= task.args
+    return {name: given[name] for name in names if name in given}
 
 
 def effects(task: Task) -> list[str]:
     """Return the names by which later tasks depend on it."""
     names = names_set_by(task)
-    if module_of(task) in _END_A_HOOK:
+    # the variables of a file have no names yet
+    if module_of(task) in _END_A_HOOK or (module_of(task) == "include_vars" and not task.args.get("name")):
         names.append(_REACHED)
     if task.notify:
         names.append(_NOTIFIED)
@@ -117,3 +133,7 @@ def names_set_by(task: Task) -> list[str]:
 def has_templates(task: Task) -> bool:
     """Return whether Ansible templates the files that it names."""
     return "template" in module_of(task) or module_of(task) == "include_vars" or task.loop_with == "template"
+
+
+def looks_up_sources(task: Task) -> bool:
+    return bool(task.loop_with == "file")

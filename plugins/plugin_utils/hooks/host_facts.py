@@ -22,13 +22,21 @@ _KNOWN = re.compile(
     r"|uptime_seconds)"
 )
 _INTERFACE = re.compile(r"ansible_[\w.]+")
+_SETTING = re.compile(
+    r"ansible_(?:(?:admin|async|become|common|control|host|module|private|remote|scp|sftp|shell|ssh|su|sudo)_\w+|\w+_interpreter"
+    r"|become|connection|facts|host|pass|password|pipelining|port|timeout|user)"
+)
 
 
 def select(facts: object) -> dict[str, object]:
-    """An interface may have any name. But its fact is a dictionary, which no such setting takes."""
+    """An interface may have any name, such as C(user). Its fact is a dictionary, which no setting takes."""
     kept = {}
     for name, value in facts.items() if isinstance(facts, Mapping) else ():
         is_interface = _INTERFACE.fullmatch(name) and isinstance(value, Mapping) and "device" in value
-        if (_KNOWN.fullmatch(name) or is_interface) and not name.endswith("_interpreter") and name != "ansible_facts":
+        if _KNOWN.fullmatch(name) or (is_interface and not _SETTING.fullmatch(name)):
             kept[name] = value
     return kept
+
+
+def is_fact(name: str) -> bool:
+    return name == "ansible_facts" or bool(_KNOWN.fullmatch(name))

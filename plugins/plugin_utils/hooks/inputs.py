@@ -18,7 +18,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
 from ..validation.raw import is_vaulted
-from . import secrets
+from . import host_facts, secrets
 from .definitions import FREE_FORM
 from .journal import Definition, Inputs
 from .results import checksum
@@ -83,6 +83,7 @@ class Tracer:
         self._texts: list[str] = []
         self._values: Values | None = None
         self._suspects: set[str] = set()
+        self._parts_of_secrets: set[str] = set()
         self._followed = set(_ALL_VARIABLES)
         self._other_hosts: list[Mapping[str, Any]] = []
         self._files: dict[str, None] = {}
@@ -114,11 +115,12 @@ class Tracer:
         # only these identify the task. A lookup may read a file that differs between controllers.
         sources = list(self._files)
         while self._texts:
-            for expression in _EXPRESSION.findall(self._texts.pop()):
-                self._follow_expression(expression)
+            text = self._texts.pop()
+            for expression in _EXPRESSION.findall(text):
+                self._follow_expression(expression, is_part_of_secret=text in self._parts_of_secrets)
         return sources
 
-    def _follow_expression(self, expression: str) -> None:
+    def _follow_expression(self, expression: str, *, is_part_of_secret: bool) -> None:
         words = _WORD.findall(expression)
         if "hostvars" in words and not self._other_hosts:
             words += self._followed - set(_ALL_VARIABLES)
@@ -128,10 +130,10 @@ class Tracer:
                 self._followed.add(word)
                 self._follow_name(word)
         names, is_template = _QUOTED.findall(expression), not _READ_A_TEMPLATE.isdisjoint(words)
+        if is_part_of_secret:
+            return
         if self._values:
-            self._values.add_references(expression, self._variables)
-            for name in os.environ.keys() & names if "env" in words else ():
-                self._values.add(f"${name}", name, os.environ[name])
+            self._cover(self._values, expression, _WORD.findall(expression))
         for term in _terms_of_file_lookups(expression):
             # a name that only the template knows may be that of an encrypted file
             rendered = self._rendered(f"{{{{ {term} }}}}")
@@ -141,7 +143,7 @@ class Tracer:
                     self._follow_file(path, is_template=is_template, is_looked_up=True)
         for name in names:
             for path in self._find(name):
-                self._follow_file(path, is_template=is_template)
+                self._follow_file(path, is_template=is_template, is_looked_up=is_template or "lookup" in words)
 
     def _add_other_hosts(self) -> None:
         """All names have to be followed again."""
@@ -157,16 +159,27 @@ class Tracer:
         # a mapping has a method of that name
         if secrets.is_secret_name(name) and name != "keys":
             self._suspects.add(name)
-        if name in self._secret_names or (secrets.is_secret_name(name) and not secrets.may_name_public_keys(name)):
-            return
         self._texts += templates_in(value)
-        for number, other in enumerate(value[1:]):
-            if self._values and other is not None:
-                self._values.add(f"{name} of host {number}", name, other)
+        is_secret = name in self._secret_names or (
+            secrets.is_secret_name(name) and not secrets.may_name_public_keys(name)
+        )
+        if is_secret:
+            self._parts_of_secrets.update(templates_in(value))
+
+    def _cover(self, values: Values, expression: str, words: list[str]) -> None:
+        values.add_references(expression, self._variables)
+        for name in os.environ.keys() & _QUOTED.findall(expression) if "env" in words else ():
+            values.add(f"${name}", name, os.environ[name])
+        # with --limit, not all hosts have facts
+        for name in (name for name in words if "hostvars" in words and not host_facts.is_fact(name)):
+            for number, variables in enumerate(self._other_hosts):
+                if variables.get(name) is not None:
+                    values.add(f"{name} of host {number}", name, variables[name])
 
     def _follow_source(self, path: Path) -> None:
         for file in sorted(path.rglob("*")) if path.is_dir() else [path]:
-            self._follow_file(file, is_template=self._definition.has_templates or file.suffix == ".j2")
+            is_template = self._definition.has_templates or file.suffix == ".j2"
+            self._follow_file(file, is_template=is_template, is_looked_up=self._definition.looks_up_sources)
 
     def _follow_file(self, file: Path, *, is_template: bool, is_looked_up: bool = False) -> None:
         """Any other file may have been fetched from a host, so no expression in it is evaluated."""
@@ -180,7 +193,7 @@ class Tracer:
         elif file.stat().st_size <= _LARGEST_TEMPLATE:
             text = file.read_text(encoding="utf-8", errors="replace")
             # the mode of the project's own files depends on the umask of its checkout
-            is_private = is_looked_up and not file.stat().st_mode & (stat.S_IRGRP | stat.S_IROTH)
+            is_private = is_looked_up and not is_template and not file.stat().st_mode & (stat.S_IRGRP | stat.S_IROTH)
             if (
                 "$ANSIBLE_VAULT;" in text
                 or secrets.has_private_key(text)

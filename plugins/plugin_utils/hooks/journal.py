@@ -20,6 +20,8 @@ from ..common import ledger
 CHANGED, UNPREDICTED, FAILED = "changed", "unpredicted", "failed"
 # For C(mark_changed), in place of a step
 PREVIEW = "preview"
+# Kinds of variables: made of facts, different with --check, and not set because their task was held back
+PROVIDED, DEPENDENT, UNKNOWN = "provided", "dependent", "unknown"
 _OBSERVED, _TASK, _OUTCOMES = "hooks-observed", "hook-task", "hook-outcomes"
 
 
@@ -32,6 +34,7 @@ class Definition:
     C(has_templates): its sources are. C(paths): the arguments that name files or their mode.
     C(made_private): the paths that earlier tasks have made private.
     C(controls): the texts that decide whether and how it runs. C(tolerance): its own C(ignore_errors). C(sets): its variables.
+    C(verdicts): the conditions that judge its result. C(looks_up_sources): their content becomes a value.
     C(changed_hosts): those on which an earlier task may change something.
     """
 
@@ -42,12 +45,14 @@ class Definition:
     module: str = ""
     delegate: str = ""
     has_templates: bool = False
+    looks_up_sources: bool = False
     paths: Mapping[str, object] = field(default_factory=dict)
     made_private: Sequence[str] = ()
     controls: Sequence[str] = ()
     tolerance: str = ""
     leaves_check_mode: bool = False
     sets: Sequence[str] = ()
+    verdicts: Sequence[str] = ()
     changed_hosts: Sequence[str] = ()
 
 
@@ -155,13 +160,12 @@ def get_private_paths(host: str, further: Iterable[str] = ()) -> PrivatePaths:
     return PrivatePaths({*stored.paths, *further}, stored.links)
 
 
-def add_dependents(host: str, names: Iterable[str]) -> None:
-    ledger.put(_of_host("dependents", host), json.dumps(sorted({*get_dependents(host), *names})))
+def add_names(host: str, kind: str, names: Iterable[str]) -> None:
+    ledger.put(_of_host(kind, host), json.dumps(sorted({*get_names(host, kind), *names})))
 
 
-def get_dependents(host: str) -> set[str]:
-    """Return the variables that would be different with --check."""
-    return set(json.loads(ledger.get(_of_host("dependents", host)) or "[]"))
+def get_names(host: str, kind: str) -> set[str]:
+    return set(json.loads(ledger.get(_of_host(kind, host)) or "[]"))
 
 
 def put_outcomes(outcomes: Sequence[Outcome]) -> None:

@@ -62,7 +62,12 @@ def list_contents(module: str, arguments: Arguments) -> list[str]:
 def has_private_diff(module: str, arguments: Arguments, private: PrivatePaths) -> bool:
     """Return whether the content is private before or after the task."""
     paths = list_contents(module, arguments)
-    return bool(paths and list_made_private(module, arguments)) or any(map(private.covers, paths))
+    if paths and list_made_private(module, arguments):
+        return True
+    # the target may be a directory
+    name = str(arguments.get("src") or "").rpartition("/")[2]
+    inside = [f"{path}/{name}" for path in paths if "src" in arguments]
+    return any(map(private.covers, paths)) or any(map(private.covers_inside, inside))
 
 
 def may_read(module: str, arguments: Arguments, private: PrivatePaths) -> bool:
@@ -73,4 +78,11 @@ def may_read(module: str, arguments: Arguments, private: PrivatePaths) -> bool:
     paths = [path for text in texts_in(own) for path in _PATH.findall(text)]
     if module == "slurp":
         paths += texts_in(own)
-    return any(private.covers(path) for path in paths if not path.startswith(("/dev/", "/proc/", "/sys/")))
+    for path in paths:
+        if path.startswith(("/dev/", "/proc/", "/sys/")):
+            continue
+        # a pattern stands for its directory, and a directory for all that is in it
+        place = re.sub(r"[^/]*[*?[{$].*", "", path).rstrip("/")
+        if place and (private.covers(place) or private.covers_inside(place)):
+            return True
+    return False

@@ -13,16 +13,19 @@ from ..common.findings import looks_secret
 
 # Only for hooks, because the validation refuses some values under a secret's name
 _ABBREVIATION = re.compile(r"(?:^|_)(?:pass|pw|pwd|psk)$", re.IGNORECASE)
+_PUBLIC_NAME = re.compile(r"pub(?:lic)?_keys?$", re.IGNORECASE)
 _KEY_NAME = re.compile(r"keys?$", re.IGNORECASE)
 _SSH_KEY = re.compile(r"\b(?:ssh|ecdsa|sk)-[\w.@-]+ AAAA[A-Za-z0-9+/]{20,}={0,2}(?: [\w.+-]+(?:@[\w.-]+)?)?")
 # As the module authorized_key takes it
-_URL_OF_KEYS = re.compile(r"https://[^\s@?]+\.keys")
+_URL_OF_KEYS = re.compile(r"https://[^\s@?]+[./]keys")
 _PUBLIC_BLOCK = re.compile(
     r"-----BEGIN ([A-Z ]*(?:PUBLIC KEY|CERTIFICATE)(?: BLOCK)?)-----.*?-----END \1-----", re.DOTALL
 )
 
 
 def is_secret_name(name: str) -> bool:
+    if _PUBLIC_NAME.search(name):
+        return False
     return looks_secret(name) or bool(_ABBREVIATION.search(name))
 
 

@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
 from ..validation.raw import is_vaulted
-from . import secrets
+from . import host_facts, secrets
 from .vaults import templates_in, texts_in
 
 # Such as users[0].name or item['key']
@@ -23,6 +23,9 @@ _OF_THE_RUN = re.compile(
     r"ansible_(?:(?:check|diff)_mode|config_file|forks|inventory_sources|limit|play\w*|search_path|verbosity|version|\w+_tags)"
     r"|inventory_(?:dir|file)|playbook_dir|role_(?:path|uuid)|play_hosts|environment|hostvars|vars|omit|__pve_\w+"
 )
+_VOLATILE = re.compile(r"date_time|uptime|free|loadavg|memory_mb|size_available")
+# Beside a password in a dictionary with a name such as db_credentials
+_ADDRESSES = ("address", "database", "endpoint", "host", "hostname", "port", "server", "user", "username")
 _SECRET, _UNSTABLE = "(secret)", "(unstable)"
 
 
@@ -58,11 +61,12 @@ class Values:
                 value = value[int(key)]
             else:
                 break
-        # facts have times and free space
-        if name.startswith("ansible_") and isinstance(value, (Mapping, list, tuple)):
+        # as a whole, facts have times and free space
+        if host_facts.is_fact(name) and (isinstance(value, (Mapping, list, tuple)) or _VOLATILE.search(reference)):
             return
         secret_names = list(filter(secrets.is_secret_name, names))
-        self.covered[reference] = self._mask(value, secret_names[-1] if secret_names else "")
+        is_secret = secret_names and names[-1] not in _ADDRESSES
+        self.covered[reference] = self._mask(value, secret_names[-1] if is_secret else "")
         self.harmless_names.update(secret_names)
 
     def _mask(self, value: object, secret_name: str) -> object:
@@ -92,7 +96,8 @@ class Values:
         masked = {}
         for key, item in value.items():
             name = _name_inside(value, str(key))
-            masked[str(key)] = self._mask(item, name if secrets.is_secret_name(name) else secret_name)
+            inherited = "" if name in _ADDRESSES else secret_name
+            masked[str(key)] = self._mask(item, name if secrets.is_secret_name(name) else inherited)
             self.harmless_names.add(str(key))
         return masked
 

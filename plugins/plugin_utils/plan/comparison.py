@@ -467,7 +467,7 @@ def verdict(host: Host) -> Work:
     elif host.values.get("pve_plan_fail") and set(kinds) - {"unknown"}:
         problems = f" and {kinds.count('problem')} problems" if "problem" in kinds else ""
         yield Problem(f"The plan has {kinds.count('change')} changes{problems}.")
-    elif host.values.get("pve_plan_fail") and any(map(hook_lines.is_unfinished, host.result(PLAN)["lines"])):
+    elif host.values.get("pve_plan_fail") and hook_lines.has_failed(host.run, host.result(PLAN)["lines"]):
         yield Problem("The preview of a hook has failed, so the plan may lack changes.")
     elif "problem" in kinds and awx.is_job(host.run.variables):
         # a workflow would go on to the approval

@@ -26,8 +26,16 @@ def variables(host: Host) -> Data:
     """Return the facts under the names that many roles use, such as C(ansible_os_family), if Ansible does not set these."""
     if constants.INJECT_FACTS_AS_VARS:
         return {}
-    facts = host.run.variables.get("ansible_facts", {})
-    return host_facts.select({f"ansible_{name}": value for name, value in facts.items() if name != "ansible_local"})
+    given = host.run.variables
+    facts = {f"ansible_{name}": value for name, value in given.get("ansible_facts", {}).items()}
+    earlier = journal.get_names(host.name, journal.PROVIDED)
+    provided = {}
+    for name, value in host_facts.select(facts).items():
+        # a VLAN interface has a dot, and the inventory keeps its own variables
+        if name.isidentifier() and (name in earlier or name not in given):
+            provided[name] = value
+    journal.add_names(host.name, journal.PROVIDED, provided)
+    return provided
 
 
 @PHASE.step("node_info", reads=True)

@@ -32,6 +32,14 @@ def is_unfinished(one: Line) -> bool:
     return is_task(one) and _REST in one["new"]
 
 
+def has_failed(run: Run, lines: Sequence[Line]) -> bool:
+    """Return whether a preview has ended early. After C(meta: end_host), its results are not even collected."""
+    for host in map(run.host, run.play):
+        if host.answer("hook_facts.search").get("node") and not host.answer("hook_preview.outcomes"):
+            return True
+    return any(map(is_unfinished, lines))
+
+
 def previewed(run: Run, hosts: Sequence[str]) -> list[dict[str, str]]:
     """Return the host, step and text of each hook that has run in check mode."""
     found = []
