@@ -11,6 +11,7 @@
       when: __pve_upgrade_backups is skipped
 
 - name: Compare the latest versions with the approved ones
+  any_errors_fatal: false
   block:
     - name: Look for updates outside of the approved plan
       baremetal.proxmox.step: {name: upgrade.latest}
