@@ -315,6 +315,11 @@ class Stray(TypedDict):
     node: str | None
 
 
+class PrivatePathsInfo(TypedDict):
+    paths: list[str]
+    links: dict[str, str]
+
+
 class NodeInfo(TypedDict, total=False):
     """Has the keys of the groups that were gathered. Empty for a host that did not answer."""
 
@@ -368,3 +373,4 @@ class NodeInfo(TypedDict, total=False):
     api: ApiInfo
     readings: list[ReadingInfo]
     strays: list[Stray]
+    private_paths: PrivatePathsInfo
