@@ -181,6 +181,18 @@ behind:
   type: list
   elements: str
   version_added: 0.6.0
+merged:
+  description: The applied commits that the checkout does not contain, but whose additions it has.
+  returned: with O(tracking)
+  type: list
+  elements: str
+  version_added: 0.7.0
+unproven:
+  description: The sentences about missing commits that RV(merged) of another record may refute. The format is private.
+  returned: with O(tracking)
+  type: list
+  elements: dict
+  version_added: 0.7.0
 warned:
   description: The warnings of the modules.
   returned: with O(return_warnings)

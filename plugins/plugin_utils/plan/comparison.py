@@ -423,12 +423,30 @@ def _mark(run: Run) -> str:
     return str(first.result(COMPARED).get("turn", "")) if first else ""
 
 
+def _list_merged(run: Run) -> set[str]:
+    return {str(commit) for name in taking_part(run) for commit in run.host(name).result(COMPARED).get("merged", ())}
+
+
+def _list_unrefuted(host: Host, key: str, merged: set[str]) -> list[str]:
+    """Return the texts of a comparison, without those about missing commits that another record proves to be merged."""
+    compared = host.result(COMPARED)
+    texts = list(map(str, compared.get(key, ())))
+    for doubt in compared.get("unproven", ()):
+        if merged.issuperset(doubt["commits"]):
+            for sentence in doubt["sentences"]:
+                # only once, because a second record of the host may have evidence for the same words
+                if sentence in texts:
+                    texts.remove(sentence)
+    return texts
+
+
 def _warnings(run: Run) -> list[str]:
     said = []
+    merged = _list_merged(run)
     for name in (*taking_part(run), *run.variables["groups"].get("guest_system", ())):
         host = run.host(name)
         own = f"{host.seen.get('hostname')}: "
-        for text in map(str, host.result(COMPARED).get("warned", ())):
+        for text in _list_unrefuted(host, "warned", merged):
             said.append((name, text.replace(own, f"{name}: ", 1) if text.startswith(own) else text))
     return repeats.once(said)
 
@@ -449,9 +467,10 @@ def undeclared(run: Run) -> dict[str, list[Data]]:
 def list_missing_commits(run: Run) -> list[str]:
     """Return a sentence for each applied commit that this checkout does not contain."""
     sentences = []
+    merged = _list_merged(run)
     for name in taking_part(run):
-        sentences += run.host(name).result(COMPARED).get("behind", [])
-    return list(dict.fromkeys(map(str, sentences)))
+        sentences += _list_unrefuted(run.host(name), "behind", merged)
+    return list(dict.fromkeys(sentences))
 
 
 def silent(run: Run) -> list[str]:

@@ -41,6 +41,15 @@ class Lineage:
         """Return the missing revisions, except those whose additions prove that they were merged."""
         return [revision for revision in self._missing if not (revision.added and self._is_replaced(revision, lacking))]
 
+    def list_merged(self, lacking: set[str]) -> list[str]:
+        """Return the missing commits whose additions prove that they were merged."""
+        ahead = self.list_ahead(lacking)
+        return [revision.commit for revision in self._missing if revision not in ahead and not revision.uncommitted]
+
+    def is_unproven(self, revision: Revision) -> bool:
+        """Return whether a missing commit may have been merged, but has added nothing to this record that could tell."""
+        return not (revision.has_added or revision.uncommitted) and self._checkout.may_replace(revision)
+
     def _is_replaced(self, revision: Revision, lacking: set[str]) -> bool:
         if not self._checkout.may_replace(revision):
             return False

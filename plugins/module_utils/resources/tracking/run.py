@@ -53,12 +53,16 @@ class Outcome:
     """C(undeclared), C(behind): for the requests that do not write.
 
     C(unrecorded): the scopes that wait for the approval. C(unrecorded_members): those of the cluster that wait with them.
+    C(merged): the missing commits whose additions the checkout has.
+    C(unproven): for each record that has no evidence of its own, the missing C(commits) and its C(sentences) about them.
     """
 
     undeclared: list[dict[str, Any]] = field(default_factory=list)
     behind: list[str] = field(default_factory=list)
     unrecorded: list[str] = field(default_factory=list)
     unrecorded_members: Members = field(default_factory=dict)
+    merged: list[str] = field(default_factory=list)
+    unproven: list[dict[str, list[str]]] = field(default_factory=list)
 
 
 def track(connections: Connections, requests: Sequence[Mapping[str, Any]], *, may_write: bool) -> Outcome:
@@ -70,11 +74,17 @@ def track(connections: Connections, requests: Sequence[Mapping[str, Any]], *, ma
             if directory is None:
                 continue
             tracker = _Tracker(connections, request, Shelf(directory, connections.module.warn))
+            found.merged += tracker.list_merged()
             if not request.write:
-                found.undeclared += tracker.undeclared()
+                objects = list(tracker.undeclared())
+                found.undeclared += objects
                 found.behind += tracker.describe_missing()
+                # otherwise, the sentences explain why no removal is offered
+                if not any(one["newer"] for one in objects):
+                    found.unproven += tracker.list_unproven()
                 continue
             if request.scope in (CLUSTER, SERVER):
+                found.unproven += tracker.list_unproven()
                 for text in tracker.describe_missing():
                     connections.module.warn(text)
             if may_write and not request.unapproved:
@@ -120,8 +130,19 @@ class _Tracker:
             self._lacking.get(kind, {}).pop(identity, None)
 
     def describe_missing(self) -> list[str]:
-        lacking = label_objects(self._lacking) | self._label_unlisted_members(self._shelf.stored)
-        return describe_absence(self._lineage.list_ahead(lacking))
+        return describe_absence(self._lineage.list_ahead(self._label_lacking()))
+
+    def list_merged(self) -> list[str]:
+        return self._lineage.list_merged(self._label_lacking())
+
+    def list_unproven(self) -> list[dict[str, list[str]]]:
+        ahead = self._lineage.list_ahead(self._label_lacking())
+        if not (ahead and all(map(self._lineage.is_unproven, ahead))):
+            return []
+        return [{"commits": [revision.commit for revision in ahead], "sentences": describe_absence(ahead)}]
+
+    def _label_lacking(self) -> set[str]:
+        return label_objects(self._lacking) | self._label_unlisted_members(self._shelf.stored)
 
     def _label_unlisted_members(self, record: Record) -> set[str]:
         memory = self._connections.memory
