@@ -19,3 +19,5 @@ bugfixes:
   - >-
     A task with ``ignore_errors: "{{ ansible_check_mode }}"`` no longer drops the preview of all hooks. A preview that ends early
     makes ``pve_plan_fail`` fail.
+  - >-
+    After ``package_facts`` or ``getent``, the plan and the history no longer take words such as ``Debian`` or ``root`` for secrets.

@@ -299,3 +299,24 @@ def test_variable_that_one_host_sets_for_all_holds_back_tasks_on_each(tmp_path):
     """
     Project(tmp_path, tasks, hosts=("pve1", "pve2")).passed()
     assert list(tmp_path.glob("pve*/a")) == []
+
+
+CATALOGS = """
+- {getent: {database: passwd, key: root}}
+- {catalog: {}}
+- {name: Welcome root, copy: {content: "Debian welcomes root", dest: "{{ home }}/a"}}
+- {name: Leak, copy: {content: "from-a-fact", dest: "{{ home }}/b"}}
+"""
+CATALOG_FACTS = {"packages": {"passwd": [{"origin": "Debian"}]}, "app": {"token": "from-a-fact"}}
+
+
+@pytest.mark.parametrize("injects", ["False", "True"])
+def test_package_or_database_named_passwd_hides_nothing(tmp_path, monkeypatch, injects):
+    monkeypatch.setenv("ANSIBLE_INJECT_FACT_VARS", injects)
+    project = Project(tmp_path, "- {include_role: {name: own}}")
+    project.write("roles/own/tasks/main.yml", CATALOGS)
+    answer = json.dumps({"ansible_facts": CATALOG_FACTS})
+    project.write("roles/own/library/catalog", f"#!/bin/sh\n# WANT_JSON\necho '{answer}'\n")
+    lines = project.passed().lines
+    assert names(lines) == ["Welcome root", "Leak"]
+    assert ("Debian welcomes root" in json.dumps(lines), "from-a-fact" in json.dumps(lines)) == (True, False)

@@ -21,17 +21,29 @@ from .vaults import texts_in, vaulted_variables
 _SHORTEST = 4
 # What Ansible leaves of a secret that it knows
 _MASKS = ("$REDACTED$", "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER")
+# Facts that are public, although they have names such as passwd or debian-archive-keyring
+_CATALOGS = ("packages", "services", "getent_passwd", "getent_group")
 
 
 def without_secrets(outcomes: Sequence[Outcome], variables: Mapping[str, Any], loader: DataLoader) -> list[Outcome]:
     if not outcomes:
         return []
-    secrets = Values(variables["inventory_hostname"], variables, loader).secrets()
+    secrets = Values(variables["inventory_hostname"], _without_catalogs(variables), loader).secrets()
     secrets.update(texts_in(vaulted_variables(variables, loader)))
     # diffs are compared line by line
     lines = {line.strip() for secret in secrets for line in secret.splitlines()}
     long_enough = sorted((line for line in lines if len(line) >= _SHORTEST), key=len, reverse=True)
     return [_masked(outcome, long_enough) for outcome in outcomes]
+
+
+def _without_catalogs(variables: Mapping[str, Any]) -> dict[str, Any]:
+    """A variable with the name of such a fact stays, unless it is the injected fact."""
+    facts = dict(variables.get("ansible_facts") or {})
+    kept = {**variables, "ansible_facts": facts}
+    for name in facts.keys() & _CATALOGS:
+        if kept.get(name) == facts.pop(name):
+            kept.pop(name, None)
+    return kept
 
 
 def _masked(outcome: Outcome, secrets: Collection[str]) -> Outcome:
