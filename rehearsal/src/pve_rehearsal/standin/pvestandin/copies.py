@@ -8,7 +8,7 @@ from . import configs, containers, devices, guests, pvefiles, usercfg
 from .configs import SORTS
 from .devices import Config
 from .errors import Failure
-from .storage import activation, features, volumes
+from .storage import activation, features, records, volumes
 
 _MAC = re.compile(r"(?:[0-9A-F]{2}:){5}[0-9A-F]{2}")
 _LEFT_OUT = re.compile(
@@ -68,6 +68,7 @@ def _copy(of: str, source: str, target: str) -> None:
         volumes.copy(old, new, devices.size_of(target) or volumes.size_of(old))
     else:
         volumes.allocate(new, devices.size_of(target))
+        records.set_stamp(new, records.get_stamp(old))
 
 
 def _copied(of: str, value: str, new: str, taken: set[str], storage: str | None, form: str | None, full: bool) -> str:

@@ -229,6 +229,7 @@ def _send_volumes(
         name = _mapped(volid.partition(":")[0], storages)
         names[volid] = _name_on_target(of, vmid, volid, name, target, is_mirrored=volid in mirrored)
         volumes.provide(names[volid], volumes.size_of(volid), target)
+        records.set_stamp(names[volid], records.get_stamp(volid), target)
     for part in (guest.current, guest.pending, *guest.snapshots.values()):
         for key, value in list(part.items()):
             if (volid := str(value).partition(",")[0]) in names:

@@ -117,7 +117,7 @@ def _send(ledger: datasets.Ledger, name: str, target: str) -> None:
     if unrelated:
         raise Failure(f"No common base snapshot on volume(s) {','.join(unrelated)}")
     for volid in volumes:
-        here.setdefault(volid, {})[name] = uuid.uuid4().hex
+        here.setdefault(volid, {})[name] = f"{int(time.time())}-{uuid.uuid4().hex}"
         there[volid] = dict(here[volid])
     for record in sources:
         records.put(record, target)

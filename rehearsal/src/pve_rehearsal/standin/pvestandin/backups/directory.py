@@ -51,6 +51,7 @@ class File:
             raise self.failure("", "not an archive: unsupported format") from error
         self.config: str = head["config"]
         self.firewall: str | None = head["firewall"]
+        self.stamps: dict[str, str] = head.get("stamps", {})
         self._start, self._archives = len(line), head["archives"]
         self.sizes: dict[str, int] = {name: one["size"] for name, one in self._archives.items()}
 
@@ -177,6 +178,7 @@ class Directory:
         try:
             with temporary.open("wb") as stream:
                 head = {"config": backup.config, "firewall": backup.firewall, "archives": archives}
+                head |= {"stamps": backup.stamps} if backup.stamps else {}
                 stream.write(f"{json.dumps(head)}\n".encode())
                 for source, _size in backup.archives.values():
                     source.seek(0)

@@ -15,7 +15,7 @@ from .. import configs, containers, devices, faults, guests, ha, paths, pvefiles
 from ..devices import Config
 from ..errors import ApiError, Failure
 from ..filelock import file_lock
-from ..storage import activation, extents, volumes
+from ..storage import activation, extents, records, volumes
 from ..storage import config as storage
 from ..text import truth
 from . import stores
@@ -213,6 +213,8 @@ def _save(store: Store, kind: str, vmid: str, current: Config, options: dict[str
             containers.pack(vmid, stream, _excluded(current, options))
             backup.archives[ROOT] = (stream, stream.seek(0, 2))
         for slot, volid, wanted, _reason in included(kind, current):
+            if wanted and (stamp := records.get_stamp(volid)):
+                backup.stamps[slot] = stamp
             if kind == "qemu" and wanted:
                 stream, size = stack.enter_context(volumes.scratch()), devices.size_of(str(current[slot]))
                 if slot == "tpmstate0":

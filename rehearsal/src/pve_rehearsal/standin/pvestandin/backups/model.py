@@ -17,7 +17,7 @@ ROOT = "root"
 
 @dataclass
 class Backup:
-    """One that is being taken. `archives` has an open file and the size by name."""
+    """One that is being taken. `archives` has an open file and the size by name. `stamps` are those of the volumes, by slot."""
 
     kind: str
     vmid: str
@@ -26,6 +26,7 @@ class Backup:
     firewall: str | None
     compress: str = "0"
     archives: dict[str, tuple[IO[bytes], int]] = field(default_factory=dict)
+    stamps: dict[str, str] = field(default_factory=dict)
 
 
 class Opened(Protocol):
@@ -35,6 +36,7 @@ class Opened(Protocol):
     config: str
     firewall: str | None
     sizes: dict[str, int]
+    stamps: dict[str, str]
 
     def read(self, archive: str) -> Iterator[bytes]: ...
 

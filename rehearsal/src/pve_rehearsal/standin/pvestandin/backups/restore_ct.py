@@ -13,7 +13,7 @@ from .. import configs, containers, copies, devices, faults, guests, identities,
 from ..devices import Config
 from ..errors import ApiError, Failure
 from ..permissions import Permissions
-from ..storage import volumes
+from ..storage import records, volumes
 from ..text import truth
 from . import restoring, stores
 from .model import ROOT, Opened, interruptible
@@ -120,6 +120,8 @@ def _extract(backup: Opened, vmid: str, current: Config) -> None:
     faults.pause("vzrestore", vmid)
     with restoring.fetched(backup, ROOT, current["rootfs"]) as stream:
         containers.unpack(vmid, stream)
+    for slot in backup.stamps.keys() & current.keys():
+        records.set_stamp(devices.parse(str(current[slot]))[0], backup.stamps[slot])
 
 
 def _merge(current: Config, saved: Config, user: str, *, unique: bool) -> None:

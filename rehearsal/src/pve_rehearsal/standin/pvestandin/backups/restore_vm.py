@@ -15,7 +15,7 @@ from ..devices import Config
 from ..errors import ApiError, Failure
 from ..permissions import Permissions
 from ..storage import config as storage
-from ..storage import probe, volumes
+from ..storage import probe, records, volumes
 from ..text import truth
 from . import restoring, stores
 from .directory import File
@@ -150,6 +150,7 @@ def _write_disks(backup: Opened, vmid: str, disks: dict[str, _Disk], taken: set[
             if disk.archive:
                 with restoring.fetched(backup, disk.archive, made[slot]) as stream:
                     volumes.fill(made[slot], stream)
+                records.set_stamp(made[slot], backup.stamps.get(slot, ""))
     except (ApiError, OSError):
         for volid in made.values():
             volumes.free(volid)

@@ -40,6 +40,7 @@ class Snapshot:
         except ClientError as error:
             print(f"Error: {error}")
             raise server.failed("restore", str(name), "index.json" if self.kind == "qemu" else wanted) from error
+        self.stamps: dict[str, str] = {}
         self.sizes = {file.split(".")[0]: one["size"] for file, one in reader.files.items() if file.endswith("idx")}
 
     def read(self, archive: str) -> Iterator[bytes]:

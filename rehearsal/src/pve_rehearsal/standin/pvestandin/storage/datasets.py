@@ -21,9 +21,9 @@ _FILE = "standin-replication.json"
 
 @dataclass
 class Ledger:
-    """C(snapshots): by node, volume and job, the ID of the job's snapshot. C(states): of the jobs, as the API shows them.
+    """C(snapshots): by node, volume and job, the time and ID of the job's snapshot.
 
-    C(sending): by job, the monotonic time at which its run ends.
+    C(states): of the jobs, as the API shows them. C(sending): by job, the monotonic time at which its run ends.
     """
 
     snapshots: dict[str, dict[str, dict[str, str]]] = field(default_factory=dict)

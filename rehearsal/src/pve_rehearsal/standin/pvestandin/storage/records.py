@@ -9,7 +9,7 @@ import json
 import re
 import time
 import uuid
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 
 from .. import paths, pvefiles
 from ..text import truth
@@ -25,6 +25,7 @@ class Record:
 
     C(arrived): the node has created the file of this local volume.
     C(freed): only the record is left, so that the other nodes remove their files of the volume.
+    C(stamp): a text that a test lets stand for the data. Copies, replicas and backups in directories carry it.
     """
 
     volid: str
@@ -33,6 +34,7 @@ class Record:
     serial: str = field(default_factory=lambda: uuid.uuid4().hex)
     arrived: bool = False
     freed: bool = False
+    stamp: str = ""
 
 
 def name_of(volid: str) -> str:
@@ -79,3 +81,13 @@ def put(record: Record, node: str | None = None) -> None:
 def drop(volid: str, node: str | None = None) -> None:
     for file in _files(volid, node):
         pvefiles.remove(file)
+
+
+def get_stamp(volid: str) -> str:
+    record = get(volid)
+    return record.stamp if record else ""
+
+
+def set_stamp(volid: str, stamp: str, node: str | None = None) -> None:
+    if stamp and (record := get(volid, node)):
+        put(replace(record, stamp=stamp), node)

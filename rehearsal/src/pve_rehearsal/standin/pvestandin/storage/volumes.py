@@ -216,6 +216,7 @@ def rename(volid: str, new: str) -> None:
         path.rename(path.with_name(name_of(new)))
         image_files.remove(_section(volid), volid)
         register(new, size)
+        records.set_stamp(new, record.stamp if record else "")
     elif record and not path:
         records.put(replace(record, volid=new))
         records.drop(volid)
@@ -268,6 +269,7 @@ def copy(volid: str, new: str, size: int) -> None:
     """Allocate the new volume. It gets the data if its storage can hold any."""
     found = [extent for extent in data(volid) if any(extent[1])]
     allocate(new, size)
+    records.set_stamp(new, records.get_stamp(volid))
     if found and (file(new) or _on_ceph(_section(new))):
         with scratch() as stream:
             extents.write(stream, size, found)
