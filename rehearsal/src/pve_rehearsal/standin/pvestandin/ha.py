@@ -260,6 +260,8 @@ def manager_status() -> dict[str, Any]:
     status: dict[str, Any] = json.loads(text) if text.strip() else {}
     notes = maintenance.notes()
     has_work = read(RESOURCES).ids or notes["disarm"] or "disarm" in status or status.get("service_status")
+    # can_get_active of PVE/HA/CRM.pm
+    has_work = has_work or notes["nodes"] or "maintenance" in status.get("node_status", {}).values()
     if has_work and manager_runs() and pvefiles.quorate():
         stored = status
         was = status.get("disarm", {}).get("state")
@@ -309,6 +311,9 @@ def _services(notes: dict[str, Any], online: list[str]) -> dict[str, Any]:
         if name.partition(":")[2] not in known or section.get("state") == "ignored" or step == ha_power.QUEUED:
             continue
         node, move = known[name.partition(":")[2]]["node"], notes["moving"].get(name)
+        if step == ha_power.ERROR and ha_power.wanted(section) == "disabled" and node not in online:
+            # next_state_error of the manager, which needs no LRM
+            step = ha_power.STOPPED
         if move and move["node"] in online:
             entry = dict(move)
         elif lrm_status(node).get("mode") == "restart" or notes["disarm"] == "freeze":

@@ -109,7 +109,7 @@ def preconditions(node: str, vmid: str, service: str | None = None) -> dict[str,
         "local_resources": bound,
         "mapped-resources": sorted(mapped),
         "mapped-resource-info": mapped,
-        "has-dbus-vmstate": 1,
+        **({"has-dbus-vmstate": 1} if paths.release()[0] >= 9 else {}),
     }
 
 

@@ -78,13 +78,20 @@ def guests() -> dict[str, dict[str, Any]]:
     if text.strip():
         # if the list grows between two reads, its new end follows the old text
         return json.JSONDecoder().raw_decode(text)[0].get("ids", {})
-    kinds = {"qemu-server": "qemu", "lxc": "lxc"}
-    found = sorted(paths.pve("nodes").glob("*/*/*.conf"))
-    return {
-        path.stem: {"node": path.parent.parent.name, "type": kinds[path.parent.name], "version": 1}
-        for path in found
-        if path.parent.name in kinds and path.stem.isdigit()
-    }
+    found = {}
+    for node in _list_names("nodes"):
+        for folder, kind in (("lxc", "lxc"), ("qemu-server", "qemu")):
+            for name in _list_names(f"nodes/{node}/{folder}"):
+                if name.endswith(".conf") and name[:-5].isdigit():
+                    found[name[:-5]] = {"node": node, "type": kind, "version": 1}
+    return found
+
+
+def _list_names(directory: str) -> list[str]:
+    try:
+        return sorted(os.listdir(paths.pve(directory)))
+    except (FileNotFoundError, NotADirectoryError):
+        return []
 
 
 def node_names() -> list[str]:
