@@ -13,6 +13,7 @@ from ...module_utils.core.effects import DESTROYS, Change
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Invalid
 from ...module_utils.node.subordinate_ids import list_id_maps
+from ..guests import ha_states
 from ..guests.connection import NETBOX
 from ..guests.firewalls import MODULE as FIREWALL
 from ..guests.firewalls import removed, vmid_of
@@ -180,6 +181,12 @@ def _files(host: Host, found: Stages) -> Data:
     }
 
 
+def _with_ha(host: Host, guests: Sequence[Data]) -> list[Data]:
+    """The HA phase reports a list that cannot be read."""
+    resources = host.values.read("pve_ha_guests").value
+    return ha_states.leave_power_to_ha(guests, resources if isinstance(resources, list) else ())
+
+
 def modules(host: Host) -> Data:
     values, found = host.values, items(host)
     how = values.pick(
@@ -192,7 +199,7 @@ def modules(host: Host) -> Data:
     how |= _skipping(host) | _rebuilding(host) | ignored_volumes(host) | _limited_state(host)
     guests = {
         kind: {
-            "config": [*found.first[kind], *_limit(host).among(values[f"pve_guest_{kind}s"])],
+            "config": _with_ha(host, [*found.first[kind], *_limit(host).among(values[f"pve_guest_{kind}s"])]),
             # the phase templates creates them
             "keep": [str(one["vmid"]) for one in found.late[kind]],
             **_written_as(found, kind),
@@ -325,5 +332,7 @@ def finish(host: Host) -> Work:
             | _rebuilding(host)
             | ignored_volumes(host)
         )
-        guests = {kind: {"config": late[kind], **_written_as(items(host), kind), **how} for kind in KINDS}
+        guests = {
+            kind: {"config": _with_ha(host, late[kind]), **_written_as(items(host), kind), **how} for kind in KINDS
+        }
         yield Call({"config": exclusion.added(host, {**guests, **_firewalls(host, late)})})

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from ..cluster.fencing import watchdog_finding
+from ..guests import ha_states
 from . import exclusion, guest, members
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
@@ -60,6 +61,8 @@ def resources(host: Host) -> Work:
     absent = {option: host.values.absent(f"pve_ha_{option}") for option in ("guests", "placement")}
     if policy or wanted(host) or any(absent.values()):
         lists = host.values.pick(guests="pve_ha_guests", placement="pve_ha_placement", state="pve_ha_state")
+        if lists.get("guests"):
+            lists["guests"] = ha_states.complete_states(lists["guests"], guest.declared(host))
         for option in absent.keys() & lists.keys():
             lists[option] = [*lists[option], *absent[option]]
         if members.list_absent(host):

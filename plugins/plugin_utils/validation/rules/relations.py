@@ -6,16 +6,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from ....module_utils.core.findings import Finding
+from ....module_utils.core.resource import Item
 from ....module_utils.node.interfaces import terms
 from ....module_utils.resources.jobs import BackupJob
 from ....module_utils.resources.pbs.jobs import PruneJob
 from ....module_utils.resources.relations import backup_jobs, guest_vlans, pruning
 from ....module_utils.resources.sdn.objects import Vnet, Zone
 from ....module_utils.resources.storage import Storage
+from ...guests import ha_states
 from ..declared import DeclaredState
 from ..inventory import Host, Inventory
 from ..resources import HELD, readable
@@ -33,6 +35,7 @@ def of_cluster(inventory: Inventory) -> Iterator[Finding]:
         *_cautions(state, first, of_server=False),
         *guest_vlans.findings(state, short_places),
         *_vnets(state),
+        *_power_states(first, items),
         *_pruned_twice(inventory, state, first),
     ]
     for host in inventory:
@@ -51,6 +54,12 @@ def _cautions(state: DeclaredState, host: Host, *, of_server: bool) -> Iterator[
             continue
         places = {key: f"{resource.variable}[{key}]" for key in readable(host, resource)}
         yield from resource.cautions(state, places)
+
+
+def _power_states(host: Host, guests: Mapping[str, Item]) -> Iterator[Finding]:
+    for _vmid, resource in ha_states.list_contradictions(host.get("pve_ha_guests") or (), guests.values()):
+        problem = f"{resource['state']} contradicts running of the guest, which therefore has no effect"
+        yield Finding(f"pve_ha_guests[{resource['sid']}].state", problem, "Remove one of them", warning=True)
 
 
 def _vnets(state: DeclaredState) -> Iterator[Finding]:
