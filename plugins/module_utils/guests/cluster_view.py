@@ -70,6 +70,8 @@ class Planned:
     pools: Collection[str] = ()
     guests: Collection[str] = ()
     removed_guests: Collection[str] = ()
+    # of those guests, by VMID: the node, and the memory in bytes
+    memory: Mapping[str, tuple[str, int]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

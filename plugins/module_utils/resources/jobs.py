@@ -339,6 +339,8 @@ class ReplicationJob(Resource):
                 yield change.finding("", f"job '{targets[guest, target]}' already replicates guest {guest} to {target}")
             if guest not in guests and guest not in api.expected(Guest):
                 yield change.finding("id", missing("guest", guest, ()), pending=True, absent=f"guest {guest}")
+            elif guest not in guests and eligibility.predict_node(api, guest) == target:
+                yield change.finding("target", f"the new guest {guest} would be on {target}", "Give it another node")
             elif guests.get(guest) == target:
                 hint = "Name another node, or migrate the guest first"
                 yield change.finding("target", f"guest {guest} runs on {target}", hint, pending=True)

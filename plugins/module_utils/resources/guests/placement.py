@@ -29,9 +29,12 @@ class Placement:
         for guest in view.guests.values():
             if guest.is_template:
                 self.templates[int(guest.vmid)] = guest.node
-            else:
+            elif guest.vmid not in view.planned.memory:
                 self.nodes[int(guest.vmid)] = guest.node
                 self.promise(guest.node, guest.memory)
+        for vmid, (home, memory) in view.planned.memory.items():
+            self.nodes[int(vmid)] = home
+            self.promise(home, memory)
 
     def choose(
         self, memory: int, storages: Iterable[str], has_files: Callable[[str], bool], avoided: Collection[str] = ()

@@ -127,6 +127,7 @@ class Review:
         yield from self._review_removals()
         if self._list_new():
             yield from self._review_creations(settled)
+        yield from _run_checks([storage_names.check_storages_of_node], self._list_staying(), self._view)
         if self._list_staying():
             yield from addresses.check_addresses(list(self._whole_guests.values()), self._view, self._list_removed())
         yield from self._review_for_kind()

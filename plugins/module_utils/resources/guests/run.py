@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import cached_property
 
 from ...api import guest_locks
@@ -17,6 +17,7 @@ from ...core.findings import Finding
 from ...core.grouping import Sentence, collecting
 from ...core.history import recording
 from ...core.options import Options
+from ...core.resource import Item
 from ...core.workers import Job
 from ...guests.cluster_view import ClusterView
 from .. import postponing
@@ -242,6 +243,13 @@ class GuestRun(ManyAtOnce):
             self._rebuilds.origins.record(self._settled_items.items[vmid], guest)
         except ProxmoxError as error:
             self.module.warn(f"The source of {self.resource.name} {vmid} is not recorded: {error}")
+
+    def _left_behind(self, changes: Sequence[Change], after: Mapping[str, Present]) -> dict[str, Item]:
+        items = super()._left_behind(changes, after)
+        for change in changes:
+            if change.action == "create" and self.module.check_mode and change.goal.values.get("node"):
+                items[change.key]["node"] = change.goal.values["node"]
+        return items
 
     def _describe_outdated_guests(self) -> list[str]:
         items = []

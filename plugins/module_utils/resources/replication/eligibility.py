@@ -6,43 +6,89 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from ...api.connection import Api
 from ...core.changes import Change
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
-from ...guests import storage_types
+from ...guests.options import parse_options
+from ...guests.storages import Storage as StorageSettings
+from ...guests.storages import read_storages
 from ...guests.volume_id import VolumeId
 from ..backups.saved import Saved
 from ..cluster import Guest
+from ..relations.equipment import Equipment
+from ..storage import Storage
 from .copies import Pools, replicated
+
+_HINT = "Only volumes on ZFS can be replicated"
 
 
 def findings(api: Api, new_jobs: Sequence[Change]) -> Iterator[Finding]:
-    """A guest that the same run has yet to create or change is not judged."""
+    """A guest that the same run has yet to change is only refused for what holds before and after that."""
     if not new_jobs:
         return
-    unfit = {row["storage"] for row in api.get("/storage") if storage_types.breaks_replication(row)}
+    storages = {name: one for name, one in read_storages(api).items() if name not in api.expected(Storage)}
     online = Pools(api).online
-    guests = {str(row["vmid"]): row for row in api.get("/cluster/resources", type="vm") if row["node"] in online}
+    guests = {str(row["vmid"]): row for row in api.get("/cluster/resources", type="vm")}
     for change in new_jobs:
         vmid = change.key.partition("-")[0]
-        if vmid not in guests or vmid in api.expected(Guest):
-            continue
-        row = guests[vmid]
-        try:
-            settings = api.get(f"/nodes/{row['node']}/{row['type']}/{vmid}/config", current=True)
-        except (ApiError, ConnectionLost):
-            continue
-        guest = Saved.of(row["type"], settings)
-        for one in guest.volumes:
-            if one.source.startswith("/") and not one.cdrom and "replicate=0" not in settings[one.slot].split(","):
-                problem = f"{one.slot} of guest {vmid} is the path {one.source}, which cannot be replicated"
-                yield change.finding("", problem, "Set replicate: false for it")
-        for slot, text in sorted(replicated(guest).items()):
-            volume = VolumeId.parse(text)
-            if volume and volume.owner == vmid and volume.storage in unfit:
-                problem = f"{slot} of guest {vmid} is on {volume.storage}"
-                hint = "Only volumes on ZFS can be replicated. Move it there, or set replicate: false for it"
-                yield change.finding("", problem, hint)
+        versions = []
+        if vmid in guests:
+            versions.append(_read_volumes(api, guests[vmid]) if guests[vmid]["node"] in online else None)
+        if vmid in api.expected(Guest):
+            versions.append(_predict_volumes(api, vmid))
+        problems = [list(_list_problems(vmid, volumes, storages)) for volumes in versions]
+        for problem in problems[0] if problems else ():
+            if problem in problems[-1]:
+                yield change.finding("", *problem)
+
+
+def predict_node(api: Api, vmid: str) -> str:
+    """Return the node on which the same run would create a guest, if that is known."""
+    return str(api.forecast.guests.get(vmid, {}).get("node") or "") if api.forecast else ""
+
+
+def _read_volumes(api: Api, row: Mapping[str, object]) -> dict[str, str] | None:
+    """Return by slot the storage or path of each volume that a job would copy, or None if the guest cannot be read."""
+    try:
+        settings = api.get(f"/nodes/{row['node']}/{row['type']}/{row['vmid']}/config", current=True)
+    except (ApiError, ConnectionLost):
+        return None
+    guest, volumes = Saved.of(str(row["type"]), settings), {}
+    for one in guest.volumes:
+        if one.source.startswith("/") and not one.cdrom and "replicate=0" not in settings[one.slot].split(","):
+            volumes[one.slot] = one.source
+    for slot, text in sorted(replicated(guest).items()):
+        volume = VolumeId.parse(text)
+        if volume and volume.owner == str(row["vmid"]):
+            volumes[slot] = volume.storage
+    # a snapshot may hold further volumes
+    return volumes if volumes or "parent" not in settings else None
+
+
+def _predict_volumes(api: Api, vmid: str) -> dict[str, str] | None:
+    """Return the same for the guest as the run will leave it. A copy brings volumes that its item does not tell."""
+    item = api.forecast.guests.get(vmid) if api.forecast else None
+    guest = parse_options(item or {})
+    if item is None or guest.is_copy:
+        return None
+    return {volume.slot: volume.storage for volume in Equipment(guest).list_volumes() if volume.replicable}
+
+
+def _list_problems(
+    vmid: str, volumes: Mapping[str, str] | None, storages: Mapping[str, StorageSettings]
+) -> Iterator[tuple[str, str]]:
+    if volumes is None:
+        return
+    for slot, place in volumes.items():
+        if place.startswith("/"):
+            yield (
+                f"{slot} of guest {vmid} is the path {place}, which cannot be replicated",
+                "Set replicate: false for it",
+            )
+        elif place in storages and storages[place].breaks_replication:
+            yield f"{slot} of guest {vmid} is on {place}", f"{_HINT}. Move it there, or set replicate: false for it"
+    if all(place in storages and storages[place].is_shared for place in volumes.values()):
+        yield f"guest {vmid} has no local volume to replicate", f"{_HINT}, and shared ones need no replica"

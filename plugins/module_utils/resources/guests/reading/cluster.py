@@ -12,11 +12,13 @@ from functools import cache, partial
 from ....api import guest_locks
 from ....api.connection import Api
 from ....core.errors import ProxmoxError
+from ....core.parsers import MIB
 from ....guests import storages
 from ....guests.cluster_view import ClusterView, Planned, read_listing
 from ....guests.config import GuestConfig, Section
 from ....guests.devices import find_storage
 from ....guests.lazy import LazyLookup, LazyMapping
+from ....guests.options import parse_options
 from ....guests.storages import StoredVolume
 from ....guests.values import get_switch
 from ....node.machine import Machine
@@ -80,7 +82,18 @@ def _collect_planned(api: Api) -> Planned:
         pools=_list_planned_pools(api),
         guests=api.expected(Guest),
         removed_guests=in_use.removed_guests(api),
+        memory=_list_planned_memory(api),
     )
+
+
+def _list_planned_memory(api: Api) -> dict[str, tuple[str, int]]:
+    items = api.forecast.guests if api.forecast else {}
+    memory = {}
+    for vmid in api.expected(Guest) & items.keys():
+        guest = parse_options(items[vmid])
+        if guest.node and guest.memory and not guest.template:
+            memory[vmid] = guest.node, guest.memory * MIB
+    return memory
 
 
 def _list_planned_pools(api: Api) -> set[str]:
