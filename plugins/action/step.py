@@ -10,10 +10,10 @@ from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleF
 from ansible.executor import module_common
 
 from ..module_utils.core import wording
-from ..module_utils.core.errors import ProxmoxError
+from ..module_utils.core.errors import ProxmoxError, without_all_clear
 from ..module_utils.core.readable import describe_line
 from ..module_utils.core.url_secrets import mask_values, stars
-from ..plugin_utils.common import repeats
+from ..plugin_utils.common import ledger, repeats
 from ..plugin_utils.common.turns import TakesTurns
 from ..plugin_utils.history.actions import Recorded
 from ..plugin_utils.history.steps import RecordsSteps
@@ -46,6 +46,8 @@ class ActionModule(RecordsSteps):
             raise
         for key in result.keys() & {"msg", "notes"}:
             result[key] = mask_values(result[key], stars)
+        if result.get("failed") and ledger.get(ledger.CHANGED):
+            result["msg"] = without_all_clear(str(result.get("msg", "")))
         self.record_outcome(run, result)
         return result
 

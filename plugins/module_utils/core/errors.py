@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import errno
 import os
+import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
@@ -20,6 +21,11 @@ from .wording import with_done
 
 if TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
+
+
+def without_all_clear(text: str) -> str:
+    """Return a refusal without its "Nothing was changed", for a run that had changed something before."""
+    return re.sub(r" Nothing was changed\.|^Nothing was changed\. |, nothing was changed(?=:)", "", text)
 
 
 class ProxmoxError(Exception):
@@ -36,7 +42,8 @@ class ProxmoxError(Exception):
 
     def fail_args(self) -> dict[str, Any]:
         """Arguments for fail_json: C(msg) and whatever fields the error carries, None left out."""
-        return {"msg": str(self), **{name: value for name, value in self.fields.items() if value is not None}}
+        text = without_all_clear(str(self)) if self.fields.get("changed") else str(self)
+        return {"msg": text, **{name: value for name, value in self.fields.items() if value is not None}}
 
 
 class InputError(ProxmoxError):
