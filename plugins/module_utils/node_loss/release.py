@@ -34,7 +34,10 @@ class Release:
         self._old_volumes = cache(partial(OldVolumes, scene, ledger))
 
     def run(self) -> None:
-        nodes = self._scene.request.nodes
+        nodes = list(self._scene.request.nodes)
+        # recover.yml runs on another member, so the last one could never be released
+        if len(self._scene.members) == 1:
+            nodes += self._scene.members.intersection(self._state.rejoining).difference(nodes)
         for node in filter(self._view.is_online, nodes):
             self._old_volumes(node).free_cloud_init_drives()
         for vmid, affected in list(self._state.guests.items()):
@@ -44,6 +47,19 @@ class Release:
             is_gone = node not in self._scene.members
             if node in self._state.rejoining and (is_gone or (self._view.is_online(node) and self._is_ready(node))):
                 self._release_node(node)
+        self._forget_released_guests()
+
+    def _forget_released_guests(self) -> None:
+        """A guest's last hold may end in a later run than that of its node."""
+        released = []
+        for vmid, guest in self._state.guests.items():
+            is_held = guest.outdated or guest.jobs or guest.parked or guest.ha_state
+            if not is_held and guest.origin not in self._state.rejoining:
+                released.append(vmid)
+        if released:
+            with self._ledger.editing() as state:
+                for vmid in released:
+                    del state.guests[vmid]
 
     def _release_guest(self, guest: Guest | None, affected: Affected) -> None:
         """No copy is outdated before the guest has all its volumes again."""
@@ -96,13 +112,14 @@ class Release:
         for guest in self._state.guests.values():
             if node in guest.outdated or (guest.origin == node and (guest.parked or guest.ha_state)):
                 return False
+        is_held = any(pin.node == node for pin in self._state.pins)
         managed = (guest for guest in self._scene.guests.values() if self._scene.ha_resource(guest))
         needed = {name for guest in managed for name in self._scene.settings(guest).list_data_storages()}
-        if inactive := sorted(name for name in needed if self._view.is_inactive(node, name)):
+        if is_held and (inactive := sorted(name for name in needed if self._view.is_inactive(node, name))):
             problem = f"HA keeps its guests away from {node}, because {listed(inactive)} is inactive there"
             self._ledger.warn(problem, "Repair that, and run again")
             return False
-        if not self._ledger.is_preview and (waiting := self._catch_up(node)):
+        if not self._ledger.is_preview and (waiting := self._catch_up(node)) and is_held:
             problem = f"HA keeps its guests away from {node} until replication job {listed(waiting)} has succeeded"
             self._ledger.warn(problem, f"{advice(node)} afterwards")
             return False
@@ -151,9 +168,7 @@ class Release:
             for vmid, guest in list(state.guests.items()):
                 if guest.origin == node and (guest.parked or guest.ha_state or self._waits(vmid)):
                     waiting.append(node)
-                elif not (guest.outdated or guest.jobs) and (
-                    guest.origin == node or guest.origin not in state.rejoining
-                ):
+                elif guest.origin == node and not (guest.outdated or guest.jobs):
                     del state.guests[vmid]
             if node in waiting:
                 state.rejoining[node] = False

@@ -7,6 +7,7 @@
 import json
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import expected_votes
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import farewell
@@ -14,6 +15,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
 from ansible_collections.baremetal.proxmox.plugins.modules import resources
+from pvestandin import faults
 from pvestandin.storage import records
 
 from .lost_node import fixture_site  # noqa: F401
@@ -243,3 +245,30 @@ def test_the_last_node_does_not_depend_on_a_qdevice(site, monkeypatch, lost, is_
     site.set_offline(*lost)
     site.recover(nodes=lost, remove=lost)
     assert ["pve3" in conf for conf in removals] == [False] * is_removed
+
+
+def test_the_record_ends_with_the_last_hold_of_a_guest(site):
+    """The node was released in an earlier run, while the guest's new node was away."""
+    site.add_vm(101, "web", "tank")
+    site.back_up(101)
+    site.kill("pve3", 600)
+    site.recover()
+    site.set_offline()
+    with losses.editing(site.machine, site.record()) as state:
+        state.rejoining.clear()
+    assert site.record().guests["101"].outdated == ["pve3"]
+    assert site.recover().get("msg") is None
+    assert site.record() == State()
+
+
+def test_a_job_that_keeps_failing_holds_no_node_without_ha(site, monkeypatch):
+    site.add_vm(101, "web", "tank", node="pve1")
+    site.replicate("101-0", "pve3")
+    site.add_vm(102, "mail", "nas")
+    site.kill("pve3", 600)
+    site.recover()
+    monkeypatch.setattr(faults, "task_failure", lambda kind: "no such pool" if kind.startswith("replication") else None)
+    site.set_offline()
+    site.call("POST", "/nodes/pve1/replication/101-0/schedule_now")
+    site.schedule()
+    assert (site.recover()["warnings"], site.record()) == ([], State())
