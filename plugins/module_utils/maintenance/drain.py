@@ -11,7 +11,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import replace
 
 from ..api.connection import Api
-from ..core.errors import ProxmoxError, Timeout
+from ..core.errors import ApiError, ProxmoxError, TaskError, Timeout
 from ..core.findings import Finding, listed
 from ..core.wait import Deadline, idle
 from ..node.machine import Machine
@@ -147,11 +147,12 @@ class Return:
         self._convoy = convoy or Convoy(api, {})
         node = machine.hostname
         self._guests, self._manager = Guests(api, node, {}), Ha(api, machine.cli, node)
-        self.ha = ha and bool(self._manager.resources)
+        # the maintenance mode outlasts the last HA resource
+        self._closed = ha and node in self._manager.closed()
+        self.ha = self._closed or (ha and bool(self._manager.resources))
         self.away = self._manager.away(self._manager.status()) if self.ha else []
         self.steps, self.findings = self._guests.returning()
         self.findings += self._guests.list_held(self.away)
-        self._closed = self.ha and node in self._manager.closed()
         self.changed = self._closed or bool(self.steps)
         self.active = self.changed or bool(self.away)
 
@@ -181,7 +182,11 @@ class Return:
 
         def bring(step: GuestChange) -> None:
             delays = step in starts[:-1] and (step.target or not step.guest.running)
-            self._guests.come_back(step, timeout)
+            try:
+                self._guests.come_back(step, timeout)
+            except (ApiError, TaskError) as error:
+                error.hint = error.hint or self._guests.advise_on_lock(step)
+                raise
             if delays and step.guest.startup.up:
                 with idle():
                     time.sleep(step.guest.startup.up)

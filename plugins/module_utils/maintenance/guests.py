@@ -158,6 +158,11 @@ class Guests:
             steps.append(GuestChange(guest, "migrate", self.node, options))
         return steps, findings
 
+    def advise_on_lock(self, step: GuestChange) -> str | None:
+        """Proxmox only says that a guest is locked."""
+        guest = Named(self.api, step.guest.item, {**step.guest.row, "node": self.node})
+        return None if step.target else next((finding.hint for finding in guest.locked()), None)
+
     def _is_own(self, tag: str) -> bool:
         """Proxmox may have changed its case."""
         return tag.lower() == f"{HOME_TAG}{self.node}".lower()

@@ -274,3 +274,10 @@ def test_ceph_spares_the_node(api: StandIn) -> None:
     ceph = FakeCeph(answers)
     assert run(api, ceph, state="absent")["active"]
     assert "osd unset-group flags=noout who=pve1" in ceph.calls
+
+
+def test_a_locked_guest_that_cannot_return_is_named_with_the_remedy(api: StandIn) -> None:
+    run(api, guests=FREE, timeout=3600)
+    file = "nodes/pve1/qemu-server/111.conf"
+    api.write(file, f"lock: backup\n{api.read(file)}")
+    assert "remove the lock with 'qm unlock 111'" in run(api, state="absent")["msg"]
