@@ -159,6 +159,7 @@ docs-serve: docs ## the same at http://localhost:8000, or PORT=8080
 # No DNS server knows the names in these tests, and one that does not answer costs 10 seconds each time.
 # Without SSL_CERT_FILE, OpenSSL would read all public authorities for every connection.
 PYTEST := RES_OPTIONS='timeout:1 attempts:1' SSL_CERT_FILE=/dev/null python3 -m pytest -q --dist loadfile --no-loadscope-reorder
+SIMULATE := python3 -m simulation --failures $(STATE)/simulation
 QUICK_TESTS := tests/conformance tests/contracts tests/unit rehearsal/tests
 # $(call flag,VALUE,OPTION)
 flag = $(if $(filter 1 yes true,$(1)),$(2))
@@ -178,7 +179,7 @@ check: tools ## lint and the tests that depend on what has changed since the las
 	echo "Changed files: $$(wc -w <<< "$$changed"). Checked in $$SECONDS s."
 
 SCENARIOS := $(notdir $(patsubst %/,%,$(dir $(wildcard molecule/*/molecule.yml))))
-PARTS := unit lint
+PARTS := unit lint stories
 LONG_PARTS := metal-image unit-system sanity docs build $(SCENARIOS:%=molecule-%)
 JOBS ?= 3
 # One more than two cores, because tests also wait for servers, timeouts and the disk
@@ -212,6 +213,8 @@ test: tools ## ruff, mypy, the generated files, the quick tests of the plugins a
 	$(MAKE) --no-print-directory lint-python
 	echo "Testing the plugins and a few playbooks ..."
 	$(PYTEST) -n $(UNIT_WORKERS) -m 'not system and not slow' $(FIRST_TESTS)
+	echo "Simulating a few clusters ..."
+	$(SIMULATE) --seed 1 --stories 4 > $(STATE)/stories.log || { cat $(STATE)/stories.log; exit 1; }
 	echo "Passed in $$((SECONDS / 60)) min. Left to 'make test-all': ansible-lint, the slow tests of the plugins (such as killed runs),"
 	echo "the other playbooks, the inventories, the manual's examples, the rehearsal, and the comparison with Proxmox's answers."
 
@@ -278,6 +281,19 @@ types: tools
 .PHONY: unit
 unit: tools
 	@$(PYTEST) -n $(UNIT_WORKERS) --durations=40 -m 'not system' $(QUICK_TESTS)
+
+.PHONY: stories
+stories: tools
+	@$(SIMULATE) --seed 1 --stories 24
+
+.PHONY: simulate
+simulate: tools ## years of a cluster, from new seeds: [MINUTES=10] [SEED=number] [AGAINST=commit of an earlier release]
+	@options="--minutes $(or $(MINUTES),10) $(if $(SEED),--seed $(SEED))"
+	[ -n "$(AGAINST)" ] || exec $(SIMULATE) $$options
+	rm -f $(STATE)/stories.json
+	# 1: that release breaks an invariant
+	python3 -m simulation $$options --release $(AGAINST) --shrink 0 --record $(STATE)/stories.json > $(STATE)/stories.log || [ $$? = 1 ]
+	$(SIMULATE) --compare $(STATE)/stories.json
 
 .PHONY: unit-system
 unit-system: metal $(STATE)/browser-packages
@@ -391,6 +407,7 @@ bench: setup ## how long things take, on one rack
 	python3 tests/bench_restore.py
 	python3 tests/bench_recovery.py
 	python3 tests/bench_rehearsal.py
+	$(SIMULATE) --seed 1 --stories 24 | tail -1
 
 .PHONY: clean
 clean: ## take all racks down and remove the state directory

@@ -1,0 +1,94 @@
+"""An operator who reads the last lines of a run, and does what they say."""
+
+import copy
+import re
+
+from pvestandin import configs
+
+from .inventory import LISTINGS, list_items, split_words
+
+RUNS = 3
+# The playbooks that have to be repeated after they have failed
+_RESUMED = ("upgrade", "restore")
+
+
+def correct_inventory(story):
+    """Go back to what has last worked. If that fails too, delete the items that the errors name."""
+    checkout = story.checkout
+    if checkout.variables == checkout.applied:
+        _delete_named_items(story)
+    checkout.variables = copy.deepcopy(checkout.applied)
+    checkout.save(commit=True)
+
+
+def _list_errors(outcome):
+    return [*outcome.errors, *(line for line in outcome.readable.splitlines() if line.startswith("[ERROR]"))]
+
+
+def _delete_named_items(story):
+    variables = story.checkout.applied
+    words = split_words(_list_errors(story.last_run.outcome)) if story.last_run else set()
+    words |= {word.removeprefix("app") for word in words}
+    named = [
+        key for _variable, key, _item in list_items(variables) if split_words(key[1]) - {"vm", "ct", "0", "1"} & words
+    ]
+    names = {word for key in named for word in split_words(key[1])} & words - {"vm", "ct", "0", "1"}
+    while doomed := [one for one in list_items(variables) if split_words(one[2]) & names]:
+        for variable, (_word, name), item in doomed:
+            variables[variable] = [one for one in variables[variable] if one is not item]
+            names |= {name} if LISTINGS[variable].word in ("ha", "user", "group", "role") else set()
+    for variable in ("pve_guest_remove", "pve_guest_rebuild"):
+        if variable in variables:
+            variables[variable] = [one for one in variables[variable] if not split_words(one) & names]
+
+
+def _follow_errors(story, text):
+    """Do what needs no playbook. Return the extra variables that the text suggests."""
+    for vmid in re.findall(r"(?:qm|pct) unlock (\d+)", text):
+        guest = story.state.guests.get(vmid)
+        if guest and "lock" in guest.config:
+            with story.world.on(guest.node):
+                configs.remove_lock(guest.kind, guest.node, vmid, guest.config["lock"])
+    if commits := re.findall(r"pve_superseded_commits=([\w,]+)", text):
+        return {"pve_superseded_commits": commits[0]}
+    doubtful = re.findall(r"(\d+) \S+ stays down(?:(?!stays down).)*list it in pve_recover_guests", text)
+    return {"pve_recover_guests": sorted(set(doubtful))} if doubtful else {}
+
+
+def _insist(story, playbook, limit=None, **extra):
+    """Return the playbook with its errors, unless one of three runs succeeds. Mistakes in the inventory cost none of them."""
+    attempts = 0
+    while attempts < RUNS:
+        outcome, variables = story.run(playbook, limit=limit, **extra), copy.deepcopy(story.checkout.variables)
+        if outcome.code == 0:
+            return []
+        suggested = _follow_errors(story, " ".join(outcome.readable.split()))
+        is_invalid = "Errors in the inventory" in outcome.readable
+        if is_invalid or (playbook in ("site", "recover") and not suggested and "unlock" not in outcome.readable):
+            correct_inventory(story)
+        attempts += variables == story.checkout.variables
+        extra |= suggested
+        story.wait(600)
+    return [(f"{playbook}.yml", outcome.errors)]
+
+
+def follow(story):
+    """End all faults, and finish what is unfinished, as the manual says. Then site.yml has to succeed."""
+    world, failures = story.world, []
+    world.away.clear()
+    world.filler.clear()
+    for name in world.named("off", "cut"):
+        story.bring_back(name)
+    story.wait(600)
+    story.look()
+    if any("shutdown" in name for name in story.state.files):
+        failures += _insist(story, "startup")
+    returned = [name for name in story.list_recovered() if name in world.online and len(world.members) > 1]
+    for nodes in filter(None, [",".join(world.named("new")), *returned]):
+        failures += _insist(story, "recover", pve_recover_node=nodes, pve_recover_confirm=nodes)
+    for node in story.list_drained():
+        failures += _insist(story, "modules", limit=node, maintenance={"state": "absent"})
+    for playbook, extra in story.list_unfinished(_RESUMED):
+        story.run(playbook, **extra)
+    failures += _insist(story, "site")
+    story.judge_end(failures[:1])

@@ -1,0 +1,119 @@
+"""The data on the disks. A running guest writes a stamp to each of its volumes, and each write remembers the one before it."""
+
+import contextlib
+import json
+import re
+from dataclasses import dataclass
+
+from pvestandin import pvefiles
+
+from .clock import CLOCK
+
+SLOT = re.compile(r"(?:scsi|virtio|sata|ide|mp|efidisk|tpmstate)\d+|rootfs")
+
+
+@dataclass(frozen=True)
+class Write:
+    vmid: str
+    slot: str
+    time: int
+    parent: str
+
+
+@dataclass(frozen=True)
+class Volume:
+    """C(place): a node, or _shared. Data fills half of a volume."""
+
+    place: str
+    volid: str
+    size: int
+    stamp: str
+
+    @property
+    def storage(self):
+        return self.volid.partition(":")[0]
+
+    @property
+    def vmid(self):
+        return re.search(r"-(\d+)-", self.volid.rpartition("/")[2])[1]
+
+    @property
+    def is_shared(self):
+        return self.place == "_shared"
+
+    @property
+    def used(self):
+        return self.size // 2 if self.stamp else 0
+
+
+class Data:
+    """C(writes): by stamp. C(given_up): stamps that nobody has to keep.
+
+    C(failed_over): by node, the guests that HA has taken from it by itself.
+    """
+
+    def __init__(self, world):
+        self.world, self.writes, self.given_up, self.failed_over = world, {}, set(), {}
+
+    def _read(self, pattern):
+        for file in sorted(self.world.pve.glob(f"standin-volumes/{pattern}/*.json")):
+            record = json.loads(file.read_text())
+            if not record["freed"]:
+                yield file, record
+
+    def list_volumes(self, place="*", storage="*"):
+        found = self._read(f"{place}/{storage}")
+        return [Volume(file.parts[-3], record["volid"], record["size"], record["stamp"]) for file, record in found]
+
+    def list_backups(self):
+        """Return the stamps in each backup by slot, by the name of its file."""
+        found = {}
+        for file in sorted(self.world.base.glob("backup/dump/vzdump-*")):
+            if file.suffix not in (".notes", ".protected"):
+                with file.open("rb") as stream:
+                    found[file.name] = json.loads(stream.readline()).get("stamps", {})
+        return found
+
+    def write(self, guests):
+        """Each guest that runs where its configuration is writes to its volumes. So does the installation of any guest."""
+        files = {(file.parts[-3], record["volid"]): (file, record) for file, record in self._read("*/*")}
+        for guest in guests:
+            for slot, volid in guest.volumes.items():
+                file, record = files.get((guest.node, volid)) or files.get(("_shared", volid)) or (None, None)
+                if file and (guest.node in guest.runs_on or not record["stamp"]):
+                    stamp = f"{guest.vmid}/{slot}/{len(self.writes)}"
+                    self.writes[stamp] = Write(guest.vmid, slot, CLOCK.now, record["stamp"])
+                    file.write_text(json.dumps({**record, "stamp": stamp}))
+
+    def trace(self, stamps):
+        """Return all writes that copies with these stamps contain."""
+        found = set()
+        for stamp in stamps:
+            while stamp and stamp not in found:
+                found.add(stamp)
+                stamp = self.writes[stamp].parent
+        return found
+
+    @contextlib.contextmanager
+    def watching_failovers(self):
+        """Proxmox's own failover gives up what a guest has left on its node. A recovery promises to keep it after all."""
+        if self.world.online == self.world.members:
+            yield
+            return
+        before = pvefiles.guests()
+        yield
+        for vmid, known in pvefiles.guests().items():
+            old = before.get(vmid, known)["node"]
+            if old != known["node"] and old not in self.world.online:
+                self.failed_over.setdefault(old, set()).add(vmid)
+                self.given_up |= self._list_left(old, vmid)
+
+    def list_failed_over(self):
+        return {vmid for vmids in self.failed_over.values() for vmid in vmids}
+
+    def keep_after_all(self, node):
+        for vmid in self.failed_over.get(node, ()):
+            self.given_up -= self._list_left(node, vmid)
+
+    def _list_left(self, node, vmid):
+        return {volume.stamp for volume in self.list_volumes(node) if volume.vmid == vmid}

@@ -1,0 +1,247 @@
+"""Draws edits of the inventory. Some are mistakes, because nothing here knows the rules of the collection."""
+
+import time
+
+from .clock import CLOCK
+from .collection import load
+from .inventory import LISTINGS, SECRET, is_absent, list_items, split_words
+from .world import IMAGE, SNIPPET, TEMPLATE
+
+_KINDS = load("module_utils.core.kinds")
+_RESOURCES = {resource.module: resource for resource in load("module_utils.resources.all").RESOURCES}
+_TEXTS = ("plain", "two words", "50% of $HOME: 'ü'")
+_PRIVILEGES = ("VM.Audit", "VM.Console", "VM.PowerMgmt", "Datastore.Audit")
+_NETWORKS = ("198.51.100.0/24", "203.0.113.0/25", "203.0.113.200", "192.0.2.128/26")
+
+
+def _has_simple_values(field):
+    if field.secret or field.transient or field.once or field.fixed or field.refers or field.pattern:
+        return False
+    is_single_choice = bool(field.choices) and field.kind.option.get("type") != "list"
+    return (
+        field.kind is _KINDS.BOOL or is_single_choice or bool(field.limits) or field.name in ("comment", "description")
+    )
+
+
+def list_fields(variable, item):
+    """Return the fields of the item's table whose values can be drawn, and found in the cluster's files."""
+    resource = _RESOURCES.get(item.get("kind") or LISTINGS[variable].module)
+    return [field for field in resource.fields if _has_simple_values(field)] if resource else []
+
+
+class Author:
+    """Each method that C(draw) chooses returns edits, or raises C(Impossible)."""
+
+    def __init__(self, story, variables):
+        self.story, self.random, self.pick, self.variables = story, story.random, story.pick, variables
+
+    def draw(self, focus):
+        choices = [self.add_guest] * 2 + [self.change_guest] * 4 + [self.remove_guest, self.rebuild_guest]
+        choices += [self.add_ha, self.add_replication] * 2 + [self.add_placement, self.add_backup_job, self.add_pool]
+        access = [self.add_user, self.add_group, self.add_acl, self.add_token, self.add_role, self.add_ipset]
+        choices += [*access, self.add_alias, self.add_storage] * (3 if focus == "access" else 1)
+        choices += [self.change_option, self.remove_item] * 3 + [self.change_state]
+        return self.random.choice(choices)()
+
+    def chance(self, share):
+        return self.random.random() < share
+
+    def some(self, values):
+        return sorted(self.random.sample(sorted(values), min(len(values), self.random.randint(1, 2))))
+
+    def declared(self, variable):
+        return [item for item in self.variables.get(variable, ()) if not is_absent(item)]
+
+    def names(self, variable):
+        return [LISTINGS[variable].identify(item) for item in self.declared(variable)]
+
+    def node(self):
+        return self.random.choice(self.story.world.members)
+
+    def storage(self, guest=None):
+        """Most guests have all their volumes on one storage."""
+        own = (guest or {}).get("storage")
+        return own if own and self.chance(0.5) else self.random.choice(self.story.storages)
+
+    def guest(self):
+        return self.pick([item for item in self.declared("pve_guests") if not item.get("template")])
+
+    def volume(self, guest):
+        given = {"storage": self.storage(guest), "size": self.random.choice(["2G", "8G"])}
+        given |= {"backup": False} if self.chance(0.15) else {}
+        return {"disks": {"scsi1": given}} if guest["kind"] == "vm" else {"mounts": {"mp0": {"mp": "/srv", **given}}}
+
+    def firmware(self, guest):
+        return {"bios": "ovmf", "efidisk": {"storage": self.storage(guest)}}
+
+    # -- guests
+
+    def add_guest(self):
+        taken = {*self.story.state.guests, *(str(item["vmid"]) for item in self.variables.get("pve_guests", ()))}
+        vmid = self.pick([number for number in range(101, 109) if str(number) not in taken][:1])
+        kind = self.random.choice(self.story.kinds)
+        item = {"vmid": vmid, "name": f"app{vmid}", "kind": kind, "image": IMAGE if kind == "vm" else TEMPLATE}
+        item |= {"storage": self.storage(), "disk": self.random.choice(["2G", "8G"])}
+        templates = [one for one in self.declared("pve_guests") if one.get("template") and one["kind"] == kind]
+        if templates and self.chance(0.5):
+            item = {"vmid": vmid, "name": item["name"], "kind": kind, "clone": templates[0]["vmid"]}
+        elif self.chance(0.05):
+            return [_set("pve_guests", **item, template=True, node=self.node())]
+        options = [
+            (0.7, {"node": self.random.choice([self.node(), self.story.world.members[-1]])}),
+            (0.2, {"bridge": "vmbr1"}),
+            (0.1, {"vlan": 30}),
+            (0.4, self.volume(item)),
+            (0.3, {"running": self.chance(0.5)}),
+            (0.3 * (kind == "vm"), self.firmware(item)),
+            (0.1 * (kind == "vm"), {"cicustom": f"user={SNIPPET}"}),
+            (0.2, {"cipassword" if kind == "vm" else "password": SECRET}),
+        ]
+        for share, option in options:
+            item |= option if self.chance(share) else {}
+        edits = [_set("pve_guests", **item)]
+        if item.get("storage") == "tank" and self.chance(0.5):
+            edits += self.add_replication(item)
+        return edits + (self.add_ha(item) if self.chance(0.2) else [])
+
+    def change_guest(self):
+        guest = self.guest()
+        changes = [
+            {"node": self.node()},
+            {"running": self.chance(0.5)},
+            {"memory": self.random.choice([512, 1024, 4096])},
+        ]
+        changes += [
+            {"storage": self.storage()},
+            {"disk": self.random.choice(["4G", "10G"])},
+            self.volume(guest),
+        ]
+        changes += [{key: dict.fromkeys(guest[key])} for key in ("disks", "mounts") if key in guest]
+        changes += [self.firmware(guest)] * 2 if guest["kind"] == "vm" else []
+        return [_set("pve_guests", vmid=guest["vmid"], **self.random.choice(changes))]
+
+    def _consent(self, variable, guest):
+        named = self.random.choice([guest] * 6 + [{**guest, "name": "other"}, self.guest()])
+        return {"variable": variable, "value": [*self.variables.get(variable, ()), f"{named['vmid']} {named['name']}"]}
+
+    def remove_guest(self):
+        guest = self.pick(self.declared("pve_guests"))
+        edits = [_set("pve_guests", vmid=guest["vmid"], state="absent"), self._consent("pve_guest_remove", guest)]
+        return edits + self._delete_references(guest, str(guest["vmid"]))
+
+    def rebuild_guest(self):
+        guest, now = self.guest(), time.strftime("%F %T", time.gmtime(CLOCK.now))
+        return [_set("pve_guests", vmid=guest["vmid"], rebuild=now), self._consent("pve_guest_rebuild", guest)]
+
+    # -- what refers to guests
+
+    def add_ha(self, guest=None):
+        guest = guest or self.guest()
+        state = {"state": self.random.choice(["started", "stopped"])} if self.chance(0.3) else {}
+        return [_set("pve_ha_guests", sid=f"{'vm' if guest['kind'] == 'vm' else 'ct'}:{guest['vmid']}", **state)]
+
+    def add_placement(self):
+        sids, how = self.names("pve_ha_guests"), self.random.choice(["pin", "prefer", "prefer", "together", "apart"])
+        self.pick(sids)
+        nodes = {"nodes": self.some(self.story.world.members)} if how in ("pin", "prefer") else {}
+        return [_set("pve_ha_placement", name=f"{how}1", how=how, guests=self.some(sids), **nodes)]
+
+    def add_replication(self, guest=None):
+        suitable = [item for item in self.declared("pve_guests") if item.get("storage") == "tank"]
+        guest = guest or (self.guest() if self.chance(0.3) else self.pick(suitable))
+        home = self.story.state.guests.get(str(guest["vmid"]))
+        others = [name for name in self.story.world.members if name != (home.node if home else guest.get("node"))]
+        target = self.node() if self.chance(0.1) else self.pick(others)
+        name = f"{guest['vmid']}-{int(self.chance(0.2))}"
+        return [_set("pve_datacenter_replication_jobs", id=name, type="local", target=target)]
+
+    def add_backup_job(self):
+        self.guest()
+        guests = list(map(int, self.some(self.names("pve_guests"))))
+        return [
+            _set(
+                "pve_backup_jobs", id=self.pick(["nightly", "weekly"]), storage="backup", schedule="21:00", vmid=guests
+            )
+        ]
+
+    def add_pool(self):
+        guests = list(map(int, self.some(self.names("pve_guests"))))
+        return [_set("pve_access_pools", poolid=self.pick(["office", "lab"]), vms=guests)]
+
+    # -- access, and the rest
+
+    def add_group(self):
+        return [_set("pve_access_groups", groupid=self.pick(["operators", "admins", "guests"]))]
+
+    def add_user(self):
+        group = self.add_group()
+        groups = self.some({group[0]["set"]["groupid"], *self.names("pve_access_groups")})
+        password = {"password": SECRET} if self.chance(0.3) else {}
+        return [*group, _set("pve_access_users", userid=self.pick(["one@pve", "two@pve"]), groups=groups, **password)]
+
+    def add_token(self):
+        return [_set("pve_access_tokens", tokenid=f"{self.pick(self.names('pve_access_users'))}!job")]
+
+    def add_role(self):
+        return [_set("pve_access_roles", roleid="Operator", privs=self.some(_PRIVILEGES))]
+
+    def add_acl(self):
+        owner = self.pick([*self.names("pve_access_users"), *self.names("pve_access_groups")])
+        path = self.pick(["/", *(f"/vms/{vmid}" for vmid in self.names("pve_guests"))])
+        return [
+            _set(
+                "pve_access_acls",
+                path=path,
+                ugid=owner,
+                roleid=self.pick(["PVEAdmin", *self.names("pve_access_roles")]),
+            )
+        ]
+
+    def add_ipset(self):
+        members = [{"cidr": network} for network in self.some(_NETWORKS)]
+        return [_set("pve_firewall_ipsets", name=self.pick(["trusted", "partners"]), members=members)]
+
+    def add_alias(self):
+        return [_set("pve_firewall_aliases", name="branch", cidr=self.pick(_NETWORKS))]
+
+    def add_storage(self):
+        return [
+            _set(
+                "pve_storage_definitions", storage="extra", type="dir", path="/srv/extra", content=["images", "rootdir"]
+            )
+        ]
+
+    def change_option(self):
+        variable, _key, item = self.pick([one for one in list_items(self.variables) if not is_absent(one[2])])
+        field = self.pick(list_fields(variable, item))
+        if field.kind is _KINDS.BOOL or field.choices:
+            value = self.pick(field.choices or [True, False])
+        elif field.limits:
+            value = min(field.limits[0] + self.random.randint(0, 3), field.limits[1])
+        else:
+            value = self.pick(_TEXTS)
+        return [_set(variable, **_identity(variable, item), **{field.option: value})]
+
+    def change_state(self):
+        variable = self.pick([LISTINGS[variable].state for variable, _key, _item in list_items(self.variables)])
+        return [{"variable": variable, "value": self.pick(["merged", "replaced", "overridden"])}]
+
+    def remove_item(self):
+        variable, (_word, name), item = self.pick(list(list_items(self.variables)))
+        if variable == "pve_guests" or is_absent(item) or self.chance(0.25):
+            return [{"variable": variable, "delete": _identity(variable, item)}]
+        references = self._delete_references(item, name) if variable.startswith("pve_access") else []
+        return [_set(variable, **_identity(variable, item), state="absent"), *references]
+
+    def _delete_references(self, removed, name):
+        referring = [one for one in list_items(self.variables) if one[2] is not removed and name in split_words(one[2])]
+        edits = [{"variable": variable, "delete": _identity(variable, item)} for variable, _key, item in referring]
+        return edits if self.chance(0.85) else []
+
+
+def _set(variable, **settings):
+    return {"variable": variable, "set": settings}
+
+
+def _identity(variable, item):
+    return {key: item[key] for key in LISTINGS[variable].keys.split()}

@@ -1,0 +1,36 @@
+---
+# Stories that have found a fault which only shows in a whole run. tests/unit/test_simulation.py plays them.
+- name: A later step does not say "Nothing was changed" after an earlier one has changed something
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_access_groups, set: {groupid: operators}}
+        - {variable: pve_ha_guests, set: {sid: 'vm:101'}}
+    - {do: apply}
+
+- name: The maintenance of a node ends for HA, even if the last HA resource was removed meanwhile
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, name: app101, kind: vm, node: pve1, storage: nas}}
+        - {variable: pve_ha_guests, set: {sid: 'vm:101'}}
+    - {do: apply}
+    - {do: drain, node: pve1}
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_ha_guests, set: {sid: 'vm:101', state: absent}}
+    - {do: apply}
+    - {do: follow_advice}
+
+- name: The record of an earlier loss ends when its node is the last one
+  layout: {nodes: [pve1, pve2], qdevice: true}
+  events:
+    - {do: node_dies, node: pve2, seconds: 10}
+    - {do: recover, nodes: pve2, options: {}}
+    - {do: node_returns, node: pve2}
+    - {do: node_dies, node: pve1, seconds: 600}
+    - {do: remove_node, node: pve1}
+    - {do: follow_advice}

@@ -1,0 +1,14 @@
+"""The guarantees of the manual. They judge by the stamps on the disks, and by the cluster's files.
+
+An invariant gets the story and a run, and yields a text for each violation. That text begins with its kind, up to the first
+colon. An exception cites the manual.
+"""
+
+from . import data, declarations, guests, runs
+from .table import INVARIANTS
+
+__all__ = ["data", "declarations", "guests", "judge_run", "runs"]
+
+
+def judge_run(story, run):
+    return [(check.__name__, f"{run.playbook}.yml {text}") for check in INVARIANTS for text in check(story, run)]

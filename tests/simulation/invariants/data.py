@@ -1,0 +1,116 @@
+"""No data is lost, and each disk has the data that it should have."""
+
+import calendar
+import re
+import time
+
+from ..inventory import split_words
+from .table import invariant
+
+_SOURCE = re.compile(r"(its own disks)|its old volume|the (?:backup|replica) of (\d{4}-\d\d-\d\d \d\d:\d\d)")
+
+
+def _list_consents(run):
+    """Return the VMIDs whose data the run may destroy. An interrupted run may have left a guest without its name."""
+    named = run.extra.get("pve_restore_replace", [])
+    if run.playbook in ("site", "recover"):
+        named = [*run.variables.get("pve_guest_remove", ()), *run.variables.get("pve_guest_rebuild", ())]
+    consents = set()
+    for vmid, _space, name in (consent.partition(" ") for consent in named):
+        if vmid not in run.before.guests or run.before.guests[vmid].name in (name, ""):
+            consents.add(vmid)
+    return consents
+
+
+def list_losses(data, before, after, is_excused):
+    """Yield the writes that no copy has any more. C(is_excused) gets a VMID."""
+    lost = data.trace(before.list_stamps()) - data.trace(after.list_stamps())
+    newest = lost - {data.writes[stamp].parent for stamp in lost} - data.given_up
+    for volume in (volume for volume in before.volumes if volume.stamp in newest):
+        if is_excused(volume.vmid) or volume.vmid in before.temporary:
+            data.given_up |= data.trace([volume.stamp])
+        else:
+            slot = data.writes[volume.stamp].slot
+            yield f"destroys the newest data: {slot} of {volume.vmid}, in {volume.volid} on {volume.place}"
+
+
+@invariant
+def newest_data_stays(story, run):
+    """The newest copy of a disk is never destroyed or overwritten without a consent that names it."""
+    yield from list_losses(story.world.data, run.before, run.after, _list_consents(run).__contains__)
+    for name in sorted(run.before.backups.keys() - run.after.backups.keys()):
+        yield f"removes a backup: {name}"
+
+
+@invariant
+def slots_hold_their_own_data(story, run):
+    """Each slot holds the data of its own guest, or of its template, for that slot."""
+    for (vmid, slot), volume in run.after.slots.items():
+        if not (volume and volume.stamp) or volume.stamp == run.before.get_stamp(vmid, slot):
+            continue
+        write = story.world.data.writes[volume.stamp]
+        if write.slot != slot or (write.vmid != vmid and (vmid, write.vmid) not in story.clones):
+            yield f"gives a slot the data of another: {slot} of {vmid} has {volume.stamp}"
+
+
+@invariant
+def disks_stay_current(story, run):
+    """Only a restore, a rebuild or the loss of its node takes a disk back in time."""
+    excused = {*_list_consents(run), *story.world.data.list_failed_over(), *run.extra.get("pve_recover_guests", ())}
+    for vmid, slot in sorted(run.after.slots.keys() & run.before.slots.keys()):
+        old, new = run.before.get_stamp(vmid, slot), run.after.get_stamp(vmid, slot)
+        if not old or old == new or vmid in excused:
+            continue
+        if run.before.guests[vmid].node not in run.lost_nodes or run.before.slots[vmid, slot].is_shared:
+            yield f"takes a disk back in time: {slot} of {vmid}"
+        elif not new and run.outcome.code == 0:
+            yield f"leaves a slot without its data: {slot} of {vmid}"
+
+
+@invariant
+def restore_takes_the_newest_backup(_story, run):
+    if run.playbook != "restore" or run.outcome.code != 0 or not (run.is_calm and run.after.list_changes(run.before)):
+        return
+    for vmid in map(str, run.extra["pve_restore_guests"]):
+        names = [name for name in run.before.backups if f"-{vmid}-" in name]
+        if names and (vmid not in run.before.guests or run.extra["pve_restore_replace"]):
+            newest = max(names, key=lambda name: name.split("-", 3)[3])
+            for slot, stamp in run.before.backups[newest].items():
+                if run.after.get_stamp(vmid, slot) != stamp:
+                    yield f"does not restore the newest backup: {slot} of {vmid}"
+
+
+def _list_recovered_slots(story, run):
+    """Return the VMID, the slot, and its stamps before and after."""
+    for vmid, slot in sorted(run.after.slots.keys() & run.before.slots.keys()):
+        has_left = run.before.guests[vmid].node in run.lost_nodes and run.after.guests[vmid].node not in run.lost_nodes
+        if has_left and run.after.get_stamp(vmid, slot) and vmid not in story.world.data.list_failed_over():
+            yield vmid, slot, run.before.get_stamp(vmid, slot), run.after.get_stamp(vmid, slot)
+
+
+@invariant
+def recovery_takes_the_newest_copy(story, run):
+    """docs/recovery.md: "Each volume comes from its newest copy", unless the guest is listed."""
+    data, places = story.world.data, ("_shared", *story.world.online)
+    reachable = {one.stamp for one in run.before.volumes if one.place in places and "-kept-" not in one.volid}
+    reachable |= {stamp for stamps in run.before.backups.values() for stamp in stamps.values()}
+    for vmid, slot, old, new in _list_recovered_slots(story, run):
+        newer = (data.trace([old]) - data.trace([new])) & reachable
+        if newer and run.is_calm and vmid not in run.extra.get("pve_recover_guests", ()):
+            yield f"passes over a newer copy: {slot} of {vmid} has {new}, not one of {sorted(newer)}"
+
+
+@invariant
+def messages_name_the_true_source(story, run):
+    """What a message says about the source and the age of a disk is true."""
+    writes = story.world.data.writes
+    for vmid, slot, old, new in _list_recovered_slots(story, run):
+        line = next((line for line in run.outcome.shown if re.match(rf"\w+ {vmid} .* from ", line)), "")
+        source = _SOURCE.search(line.partition(slot)[2] if slot in split_words(line) else line)
+        if source and source[1] and old and old != new:
+            yield f'says "its own disks" of a copy: {slot} of {vmid}: {line}'
+        elif source and source[2]:
+            said = calendar.timegm(time.strptime(source[2], "%Y-%m-%d %H:%M"))
+            overwritten = max((write.time for write in writes.values() if write.parent == new), default=said)
+            if writes[new].time > said + 60 or overwritten < said:
+                yield f"gives the wrong age: {slot} of {vmid}: {line}"

@@ -1,0 +1,142 @@
+"""What the inventory declares holds, and the rest is untouched."""
+
+from urllib.parse import unquote
+
+from ..edits import list_fields
+from ..inventory import LISTINGS, is_absent, list_items, split_words
+from .table import describe_changes, invariant, is_related
+
+# Lists that are set as a whole, and other values that an item has under Proxmox's name
+_EXACT = ("groups", "members", "privs", "cidr", "memory")
+# docs/concepts.md: "these lists keep the members that the inventory has never listed"
+_MEMBERS = {"pool": "vms", "backup": "vmid"}
+_OF_FAILOVER = ("ha", "rule", "ha_group", "replication")
+
+
+def _normalize(value):
+    if isinstance(value, list):
+        return {str(one["cidr"] if isinstance(one, dict) else one) for one in value}
+    return set(filter(None, unquote(str(int(value) if isinstance(value, bool) else value)).strip().split(",")))
+
+
+def _list_contradictions(variable, item, found):
+    """Yield each setting that the object does not have, with its value."""
+    wanted = {one.name: (item[one.option], one.default) for one in list_fields(variable, item) if one.option in item}
+    wanted |= {name: (item[name], "") for name in _EXACT if name in item}
+    for name, (value, default) in wanted.items():
+        # the old name of this HA state
+        value = "started" if (name, value) == ("state", "enabled") else value
+        actual = found.get(f"pending {name}", found.get(name, default))
+        if _normalize(actual or 0 if isinstance(value, int) else actual) != _normalize(value):
+            yield name, actual
+    members = _MEMBERS.get(LISTINGS[variable].word)
+    if members in item and _normalize(item[members]) - _normalize(found.get(members, "")):
+        yield members, found.get(members)
+
+
+def _find(state, key):
+    """Proxmox VE 8 has groups in place of rules."""
+    return state.objects.get(key) or (key[0] == "rule" and state.objects.get(("ha_group", key[1])))
+
+
+@invariant
+def declared_holds(story, run):
+    """After a run that has succeeded, everything that is declared holds. Nobody has access that was taken away."""
+    if not (run.is_site and run.outcome.code == 0 and story.world.is_whole) or "node returns" in run.outcome.struck:
+        return
+    # docs/together.md: where it contradicts running, "state wins"
+    overruled = {item["sid"].partition(":")[2] for item in run.variables.get("pve_ha_guests", ()) if "state" in item}
+    # docs/drain.md: on a node in maintenance, "the start is skipped with a warning"
+    overruled |= {vmid for vmid, guest in run.after.guests.items() if guest.node in story.list_drained()}
+    # roles/pve_guest/README.md: "The role does not start a guest that is locked by a backup or migration."
+    overruled |= {vmid for vmid, guest in run.after.guests.items() if "lock" in guest.config}
+    for variable, (word, name), item in list_items(run.variables):
+        found = _find(run.after, (word, name))
+        # docs/recovery.md: "site.yml leaves these alone"
+        if word in _OF_FAILOVER and story.list_recovered():
+            continue
+        if is_absent(item) == bool(found):
+            yield f"leaves a {word} {'that is absent' if found else 'uncreated'}: {name}"
+        if not found or is_absent(item):
+            continue
+        for setting, actual in _list_contradictions(variable, item, found):
+            if setting != "running" or name not in overruled:
+                yield f"leaves {setting} of a {word} undone: {name} has {actual}"
+        is_new = word == "guest" and name not in run.before.guests and name not in run.after.managed
+        if is_new and item.get("node", found["node"]) != found["node"]:
+            yield f"creates a guest on another node than declared: {name}"
+
+
+def _get_state(variables, word):
+    states = [listing.state for listing in LISTINGS.values() if listing.word == word.replace("ha_group", "rule")]
+    return variables.get(states[0], "merged")
+
+
+@invariant
+def members_come_and_go(story, run):
+    """A member that the inventory has listed leaves when it is deleted there. Those of others stay."""
+    if not (run.is_site and run.outcome.code == 0):
+        return
+    earlier = {key: item for _variable, key, item in list_items(story.checkout.applied)}
+    for _variable, key, item in list_items(run.variables):
+        name = _MEMBERS.get(key[0])
+        if name not in item or key not in run.after.objects or _get_state(run.variables, key[0]) != "merged":
+            continue
+        old, new = (_normalize(state.objects.get(key, {}).get(name, "")) for state in (run.before, run.after))
+        deleted = _normalize(earlier.get(key, {}).get(name, [])) - _normalize(item[name])
+        if deleted & new and story.runs and story.runs[-1].is_site and story.runs[-1].outcome.code == 0:
+            yield from [f"keeps a member that was deleted: {key} {sorted(deleted & new)}"] * (not story.has_colleague)
+        listed = split_words(
+            [one for past in (*story.runs, run) for _v, other, one in list_items(past.variables) if other[0] == key[0]]
+        )
+        if foreign := (old - new - listed) & run.after.guests.keys():
+            yield f"removes a member that it has never listed: {key} {sorted(foreign)}"
+
+
+def _is_unfinished(settings):
+    """docs/concepts.md: after an interrupted creation, "the next run completes the work"."""
+    return "lock" in settings or "has not finished creating" in str(settings.get("description"))
+
+
+@invariant
+def unmentioned_settings_stay(_story, run):
+    """docs/concepts.md: with merged, omitted options are kept."""
+    changes = run.after.list_changes(run.before)
+    for variable, key, item in list_items(run.variables) if run.is_site else ():
+        is_kept = key in run.before.objects and key in run.after.objects and "rebuild" not in item
+        if not is_kept or _get_state(run.variables, key[0]) != "merged" or _is_unfinished(run.before.objects[key]):
+            continue
+        names = {field.name for field in list_fields(variable, item) if field.option not in item} | {
+            "memory"
+        } - item.keys()
+        # a guest's power state is also that of its HA resource
+        touched = names & changes.get(key, {}).keys() - {"running", "state"}
+        if touched and run.before.objects[key].keys() & touched:
+            yield f"changes a setting of a {key[0]} that is not declared: {describe_changes({key: changes[key]})}"
+
+
+@invariant
+def undeclared_stays(_story, run):
+    """What the inventory does not declare is untouched, unless it refers to something that the run removes or moves."""
+    if run.is_preview or not run.outcome.writes:
+        return
+    changes, managed = run.after.list_changes(run.before), run.before.managed | run.after.managed
+    items = {key: item for _variable, key, item in list_items(run.variables)} if run.applies_inventory else {}
+    causes = split_words(
+        [key[1] for key, item in items.items() if key in changes or is_absent(item) or "rebuild" in item]
+    )
+    causes |= managed | {name for word, name in changes if word == "guest"}
+    causes |= split_words(run.extra.get("pve_recover_remove", ()))
+    restored = set(map(str, run.extra.get("pve_restore_guests", ())))
+    for (word, name), values in changes.items():
+        is_overridden = run.applies_inventory and _get_state(run.variables, word) == "overridden"
+        if (word.replace("ha_group", "rule"), name) in items or is_overridden:
+            continue
+        if word != "guest":
+            is_allowed = is_related((word, name), values, causes) or (word in _OF_FAILOVER and not run.is_site)
+        elif run.is_site:
+            is_allowed = (name in managed or not run.is_calm) and (word, name) in run.after.objects
+        else:
+            is_allowed = name in restored or bool(run.lost_nodes) or (word, name) in run.after.objects
+        if not is_allowed:
+            yield f"changes a {word} that is not declared: {describe_changes({(word, name): values})}"

@@ -1,0 +1,14 @@
+---
+# What an operator does with a playbook of their own
+- name: Call a module
+  hosts: pve
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Drain the node, or end its maintenance
+      baremetal.proxmox.node_maintenance: "{{ maintenance }}"
+      when: maintenance is defined
+
+    - name: Migrate guests
+      baremetal.proxmox.guest_migrate: "{{ migration }}"
+      when: migration is defined

@@ -1,0 +1,133 @@
+"""Draws stories until the time is over, and reports what has happened in them."""
+
+import collections
+import json
+import re
+import time
+import traceback
+
+import yaml
+
+from . import driver, faults, stories, wiring
+from .clock import real
+from .events import EVENTS
+from .expected import DIFFERENCES, VIOLATIONS
+
+
+def _explain(table, text):
+    return next((reason for pattern, reason in table.items() if re.search(pattern, text)), None)
+
+
+def _report(story, violation, options, seed):
+    end = real() + options.shrink
+    events, (_number, name, text) = stories.shrink(story, violation, lambda: real() > end)
+    print(f"Seed {seed} breaks {name}.\n  {json.dumps(story.layout)}")
+    for number, line in enumerate(events, 1):
+        print(f"  {number:2}. {stories.describe(line)}")
+    print(f"  Then {text}", flush=True)
+    if options.failures:
+        options.failures.mkdir(parents=True, exist_ok=True)
+        file = options.failures / f"{seed}-{name}.yml"
+        saved = [{"name": f"Seed {seed}", "layout": story.layout, "events": events}]
+        file.write_text(yaml.safe_dump(saved, default_flow_style=None, sort_keys=False))
+        print(f"  To see the runs: python3 -m simulation --replay {file}", flush=True)
+
+
+def _summarize(counts, seconds):
+    for name in EVENTS:
+        counts["event", name] += 0
+    for name in faults.KINDS:
+        counts["fault", name] += 0
+    for heading in ("event", "fault", "run", "runs", "expected", "violation"):
+        numbers = [f"{name} {number}" for (group, name), number in sorted(counts.items()) if group == heading]
+        print(f"\n{heading}: {', '.join(numbers) or 'none'}")
+    total = sum(number for (group, _name), number in counts.items() if group == "event")
+    print(f"\n{total} events in {seconds:.0f} s of one core: {total / seconds:.1f} a second")
+
+
+def search(options):
+    counts, seen, records = collections.Counter(), set(), []
+    began, seconds = real(), 0.0
+    for seed in range(options.seed, options.seed + (options.stories or 10**9)):
+        start = time.process_time()
+        try:
+            story = stories.draw_for_rack(seed) if options.for_rack else stories.draw(seed, options.length)
+        except Exception:
+            print(f"\nSeed {seed} breaks the simulation or the stand-in.\n{traceback.format_exc(-5)}")
+            seen.add(seed)
+            continue
+        seconds += time.process_time() - start
+        counts += story.counts
+        if options.record:
+            parts = {key: getattr(story, key) for key in ("layout", "events", "verdicts", "violations", "steps")}
+            records.append({**parts, "seed": seed, "skipped": driver.SKIPPED})
+        for violation in story.violations:
+            kind = stories.classify(violation)
+            if not options.release and _explain(VIOLATIONS, violation[2]):
+                counts["expected", kind[1]] += 1
+                continue
+            counts["violation", kind[1]] += 1
+            if kind not in seen:
+                seen.add(kind)
+                print(f"\nAfter {seconds:.0f} s:")
+                _report(story, violation, options, seed)
+        if real() - began > 60 * options.minutes:
+            break
+    print(f"\nSeeds {options.seed} to {seed}")
+    _summarize(counts, seconds)
+    if options.record:
+        options.record.write_text(json.dumps(records))
+    return bool(seen)
+
+
+def _find_difference(record):
+    """Compare as far as the recorded release has kept the invariants, and has not met a fault."""
+    end = min((violation[0] for violation in record["violations"]), default=len(record["events"]))
+    story = stories.replay(record["layout"], record["events"][:end])
+    for old, new in zip(record["verdicts"], story.verdicts, strict=False):
+        if old["code"] == new["code"] and old["state"] == new["state"]:
+            continue
+        # faults strike at a call, and releases make different calls
+        if old["code"] != 0 or old["struck"] or new["struck"] or old["event"] != new["event"]:
+            return old["event"], None
+        names = [name for name in {**old["state"], **new["state"]} if old["state"].get(name) != new["state"].get(name)]
+        details = [f"{name}: {old['state'].get(name)} became {new['state'].get(name)}" for name in names]
+        return old["event"], f"{new['playbook']}.yml exits with {new['code']}: {new['errors'] or details}"
+    return end, None
+
+
+def compare(options):
+    counts, has_failed = collections.Counter(), False
+    for record in json.loads(options.compare.read_text()):
+        number, difference = _find_difference(record)
+        counts["events agree"] += number
+        if difference and (reason := _explain(DIFFERENCES, difference)):
+            counts[f"stories differ: {reason}"] += 1
+        elif difference:
+            has_failed = True
+            print(f"Seed {record['seed']} differs at '{stories.describe(record['events'][number])}'.\n  {difference}")
+    for text, number in counts.items():
+        print(f"{number} {text}")
+    return has_failed
+
+
+def replay(options):
+    violations = []
+    for saved in yaml.safe_load(options.replay.read_text()):
+        print(f"\n{saved['name']}")
+        story = stories.Story({**stories.PLAIN, **saved.get("layout", {})})
+        for line in saved["events"]:
+            runs = len(story.runs)
+            if story.play(line):
+                print(f"== {stories.describe(line)}")
+            for run in story.runs[runs:]:
+                print(f"-- {run.playbook}.yml: {run.outcome.code}\n{run.outcome.readable}")
+        for _number, name, text in story.violations:
+            print(f"{name}: {text}")
+        violations += story.violations
+    return bool(violations)
+
+
+def main(options):
+    wiring.connect(options.scratch)
+    return int((replay if options.replay else compare if options.compare else search)(options))

@@ -1,0 +1,180 @@
+"""What the cluster's files and disks say at one moment. The collection has no part in reading it."""
+
+import os
+import re
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+
+from pvestandin import dispatch, guests, ha, maintenance, pvefiles
+from pvestandin.api import replication
+
+from .data import SLOT
+
+# The lists of the API, by the word for their objects, with the keys that identify one
+LISTS = {
+    "user": ("/access/users", "userid"),
+    "group": ("/access/groups", "groupid"),
+    "role": ("/access/roles", "roleid"),
+    "acl": ("/access/acl", "path ugid roleid"),
+    "pool": ("/pools", "poolid"),
+    "ipset": ("/cluster/firewall/ipset", "name"),
+    "alias": ("/cluster/firewall/aliases", "name"),
+    "backup": ("/cluster/backup", "id"),
+    "storage": ("/storage", "storage"),
+}
+_LISTED_IN = ("user.cfg", "firewall/cluster.fw", "jobs.cfg", "storage.cfg", "replication.cfg")
+_HA = {"ha": ha.RESOURCES, "rule": ha.RULES, "ha_group": ha.GROUPS}
+# They change without anybody's doing, or only repeat another object
+_IGNORED_KEYS = ("digest", "next-run", "users", "source", "order")
+# Restores and drills make their copies from here on
+_SPARE_VMID = 9_000_000
+_RANDOM = ("smbios1", "vmgenid", "meta", "cipassword", "description")
+_IGNORED_FILES = ("lrm_status", "manager_status", ".members", "local")
+
+
+@dataclass(frozen=True)
+class Guest:
+    vmid: str
+    kind: str
+    node: str
+    config: dict
+    runs_on: tuple
+
+    @property
+    def name(self):
+        return self.config.get("name") or self.config.get("hostname") or ""
+
+    @property
+    def path(self):
+        return f"/nodes/{self.node}/{self.kind}/{self.vmid}"
+
+    @property
+    def sid(self):
+        return f"{ha.TYPES[self.kind]}:{self.vmid}"
+
+    @cached_property
+    def volumes(self):
+        """By slot."""
+        disks = {key: str(value) for key, value in self.config.items() if SLOT.fullmatch(key)}
+        return {slot: value.partition(",")[0] for slot, value in disks.items() if "media=cdrom" not in value}
+
+
+class State:
+    """C(objects): the settings of each object, by its word and identifier. C(running): the nodes by VMID."""
+
+    def __init__(self, world, earlier=None):
+        self.files = _read_files(world.pve)
+        self.backups = world.data.list_backups()
+        self.running = {}
+        for node in world.nodes:
+            for marker in sorted((world.base / node / guests.RUNNING.lstrip("/")).glob("*")):
+                if int(marker.name) < _SPARE_VMID:
+                    self.running.setdefault(marker.name, []).append(node)
+        self._sources = [self.files.get(name) for name in (*_LISTED_IN, *_HA.values())]
+        with world.on_member():
+            known = pvefiles.guests()
+            self.temporary = [vmid for vmid in known if int(vmid) >= _SPARE_VMID]
+            self.guests = {vmid: self._read_guest(vmid, known[vmid]) for vmid in known if vmid not in self.temporary}
+            self._listed = earlier._listed if earlier and earlier._sources == self._sources else _read_lists()
+            self.ha = maintenance.notes()
+        self.objects, self.volumes = {**self._listed}, world.data.list_volumes()
+        for vmid, guest in self.guests.items():
+            self.objects["guest", vmid] = {**guest.config, "node": guest.node, "running": int(bool(guest.runs_on))}
+
+    def _read_guest(self, vmid, known):
+        guest = guests.read(known["node"], vmid, known["type"])
+        config = {key: value for key, value in guest.current.items() if key != "digest"}
+        config |= {f"pending {key}": value for key, value in guest.pending.items()}
+        return Guest(vmid, known["type"], known["node"], config, tuple(self.running.get(vmid, ())))
+
+    def named(self, word):
+        return [name for kind, name in self.objects if kind == word]
+
+    @property
+    def managed(self):
+        """The VMIDs that HA has."""
+        return {sid.partition(":")[2] for sid in self.named("ha")}
+
+    @property
+    def volumes(self):
+        return self._volumes
+
+    @volumes.setter
+    def volumes(self, volumes):
+        """C(slots): the volume that each slot names, or None if its node lacks it. By VMID and slot."""
+        self._volumes, self.slots = volumes, {}
+        by_place = {(volume.place, volume.volid): volume for volume in volumes}
+        for vmid, guest in self.guests.items():
+            for slot, volid in guest.volumes.items():
+                self.slots[vmid, slot] = by_place.get((guest.node, volid)) or by_place.get(("_shared", volid))
+
+    def get_stamp(self, vmid, slot):
+        volume = self.slots.get((vmid, slot))
+        return volume.stamp if volume else ""
+
+    def measure(self, node, storage):
+        return sum(volume.used for volume in self.volumes if (volume.place, volume.storage) == (node, storage))
+
+    def summarize(self):
+        """Return what two releases have to agree on, without what Proxmox draws at random."""
+        found = {"volumes": str([(one.place, re.sub(r"kept-[\d-]+", "", one.volid)) for one in self.volumes])}
+        for key, settings in self.objects.items():
+            pairs = sorted((name, str(value)) for name, value in settings.items() if name.split()[-1] not in _RANDOM)
+            found[" ".join(key)] = re.sub(r"(?:[0-9A-F]{2}:){5}[0-9A-F]{2}", "MAC", str(pairs))
+        return found
+
+    def list_stamps(self):
+        """Return those of all copies."""
+        saved = [stamp for stamps in self.backups.values() for stamp in stamps.values()]
+        return [*(volume.stamp for volume in self.volumes if volume.stamp), *saved]
+
+    def list_changes(self, earlier):
+        """Return the old and new value of each setting that differs, by object. One that does not exist has no settings."""
+        changes = {}
+        for key in sorted(self.objects.keys() | earlier.objects.keys()):
+            old, new = earlier.objects.get(key, {}), self.objects.get(key, {})
+            if old != new:
+                names = sorted(name for name in old.keys() | new.keys() if old.get(name) != new.get(name))
+                changes[key] = {name: (old.get(name), new.get(name)) for name in names}
+        return changes
+
+
+def _read_files(directory):
+    found = {}
+    for folder, folders, names in os.walk(directory):
+        folders[:] = [name for name in folders if name not in ("standin-volumes", "baremetal-proxmox-history")]
+        for name in names:
+            if name not in _IGNORED_FILES and not name.startswith("standin-"):
+                found[f"{folder}/{name}".removeprefix(f"{directory}/")] = Path(folder, name).read_text()
+    return found
+
+
+def _get(path, **params):
+    return dispatch.answer(dispatch.Call("GET", path, params, "root@pam")).data
+
+
+def _read_lists():
+    found = {}
+    for word, (path, keys) in LISTS.items():
+        for row in _get(path):
+            found[word, " ".join(str(row[key]) for key in keys.split())] = row
+    for (word, name), row in list(found.items()):
+        if word == "pool":
+            row["vms"] = sorted(_list_pool_members(name))
+        elif word == "ipset":
+            row["members"] = sorted(member["cidr"] for member in _get(f"/cluster/firewall/ipset/{name}"))
+        elif word == "user":
+            row |= {"expire": row.get("expire", 0), "groups": sorted(_get(f"/access/users/{name}").get("groups", ()))}
+            for token in _get(f"/access/users/{name}/token"):
+                found["token", f"{name}!{token['tokenid']}"] = token
+    tables = {word: ha.read(file) for word, file in _HA.items()} | {"replication": replication._read()}
+    for word, sections in tables.items():
+        found |= {(word, name): section for name, section in sections.ids.items() if "remove_job" not in section}
+    return {key: {name: row[name] for name in row if name not in _IGNORED_KEYS} for key, row in found.items()}
+
+
+def _list_pool_members(pool):
+    for line in pvefiles.read("user.cfg").splitlines():
+        if line.startswith(f"pool:{pool}:"):
+            yield from filter(None, line.split(":")[3].split(","))

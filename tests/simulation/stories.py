@@ -1,0 +1,361 @@
+"""A story is a layout and a list of events. Drawing it needs a seed. Playing it again needs only the list."""
+
+import collections
+import copy
+import json
+import random
+import re
+import shutil
+from dataclasses import dataclass
+
+from . import driver, faults, invariants
+from .actions import Validation
+from .events import EVENTS
+from .inventory import Checkout
+from .state import State
+from .wiring import WIRING
+from .world import World, draw_layout
+
+_LOSSES, _REJOINING = "priv/baremetal-proxmox-losses.json", r'"pve\d": (true)'
+PLAIN = {"release": "9.2", "nodes": ["pve1", "pve2", "pve3"], "qdevice": False, "lacks": {}, "gibibytes": {}}
+PLAIN |= {"storages": ["tank", "nas"], "kinds": ["vm"], "focus": "guests", "git": False, "faults": 0}
+_ON_RACK = (
+    *("edit", "correct", "plan", "apply", "approve", "drain", "end_maintenance", "migrate", "restore"),
+    *("preview_recovery", "recover", "night", "node_dies", "node_returns", "create_by_hand", "migrate_by_hand"),
+    *("switch_by_hand", "change_by_hand", "snapshot_by_hand", "remove_by_hand"),
+)
+
+
+class Impossible(Exception):
+    """The event cannot happen now."""
+
+
+@dataclass
+class Run:
+    """C(is_calm): there was no fault, and Proxmox had nothing left to do. C(previous): the run right before, if it was calm."""
+
+    playbook: str
+    extra: dict
+    check: bool
+    variables: dict
+    outcome: driver.Outcome
+    before: State
+    after: State
+    is_calm: bool
+    previous: "Run | None"
+    limit: str | None
+    has_new_nodes: bool
+
+    @property
+    def is_preview(self):
+        return self.check or self.playbook == "plan"
+
+    @property
+    def is_site(self):
+        return self.playbook == "site" and not self.check
+
+    @property
+    def applies_inventory(self):
+        """The recovery of a node with a new boot disk runs the phases of site.yml."""
+        return self.is_site or (self.playbook == "recover" and self.has_new_nodes)
+
+    @property
+    def lost_nodes(self):
+        return self.extra["pve_recover_node"].split(",") if self.playbook == "recover" else []
+
+    @property
+    def is_selective(self):
+        return bool({"pve_recover_guests", "pve_recover_exclude"} & self.extra.keys())
+
+    @property
+    def drained_node(self):
+        return self.limit if "guests" in self.extra.get("maintenance", ()) else None
+
+
+class Story:
+    """C(violations): the number of the event, the name of the invariant and a text. C(verdicts): one for each run.
+
+    C(steps): what a rack has to do for the same story.
+    """
+
+    def __init__(self, layout, seed=0):
+        self.layout, self.random, self.events = layout, random.Random(seed), []
+        self.storages, self.kinds, self.focus = layout["storages"], layout["kinds"], layout["focus"]
+        Validation.verdicts.clear()
+        self.base = WIRING.scratch / "story"
+        shutil.rmtree(self.base, ignore_errors=True)
+        self.world = WIRING.world = World(self.base / "world", layout)
+        self.checkout, self._other = Checkout(self.base / "first", has_git=layout["git"]), None
+        self.plan_file, self.state = self.base / "plan.json", State(self.world)
+        self.violations, self.verdicts, self.counts = [], [], collections.Counter()
+        self.runs, self._calm_run = [], None
+        self._faults, self._unfinished, self._recovered = [], {}, set()
+        self.clones, self.steps = set(), []
+
+    # -- for the events
+
+    @property
+    def last_run(self):
+        return self.runs[-1] if self.runs else None
+
+    def require(self, condition):
+        if not condition:
+            raise Impossible
+
+    def pick(self, values):
+        self.require(values)
+        return self.random.choice(values)
+
+    def guest(self, vmid):
+        self.require(vmid in self.state.guests)
+        return self.state.guests[vmid]
+
+    def list_drained(self):
+        record = json.loads(self.state.files.get("priv/baremetal-proxmox.json") or "{}")
+        return [name for name in self.world.online if name in {*self.state.ha["nodes"], *record.get("nodes", ())}]
+
+    def list_recovered(self):
+        """Return the nodes for which the recovery has to be repeated when they are back."""
+        return sorted(self._recovered.intersection(self.world.members))
+
+    def list_unfinished(self, playbooks):
+        return [(name, extra) for name, extra in self._unfinished.items() if name in playbooks]
+
+    @property
+    def has_colleague(self):
+        return self._other is not None
+
+    def switch_checkout(self):
+        other = self._other or Checkout(self.base / "second", self.checkout, has_git=self.layout["git"])
+        self.checkout, self._other = other, self.checkout
+
+    def call(self, method, path, /, **params):
+        self.world.call(method, path, **params)
+        self.steps.append({"call": [method, path, params]})
+
+    def kill(self, node):
+        self.world.kill(node)
+        self.steps.append({"kill": node})
+
+    def bring_back(self, node):
+        self.world.bring_back(node)
+        self.steps.append({"start": node})
+
+    def wait(self, seconds):
+        for step in (min(seconds, 30), min(seconds - 30, 100), seconds - 130):
+            if step > 0:
+                self.world.rounds(1, step)
+        self.world.come_to_rest()
+        self._calm_run = None
+        self.steps.append({"wait": seconds})
+
+    def run(self, playbook, *, check=False, limit=None, **extra):
+        world, variables = self.world, copy.deepcopy(self.checkout.variables)
+        self.clones |= {(str(one["vmid"]), str(one.get("clone"))) for one in variables.get("pve_guests", ())}
+        before, is_steady = self.look(), world.is_steady and not self.state.ha["moving"]
+        has_new_nodes = bool(world.named("new")) or "true" in re.findall(_REJOINING, before.files.get(_LOSSES, ""))
+        hosts = {name: {**variables, "ansible_host": world.address(name)} for name in world.members}
+        drawn, self._faults = faults.Faults(world, self._faults), []
+        outcome = driver.Playbook(hosts, self.checkout.directory, extra, check=check, limit=limit).run(playbook, drawn)
+        world.come_to_rest()
+        after = self.state = State(world, before)
+        is_calm = is_steady and not outcome.struck
+        run = Run(
+            playbook, extra, check, variables, outcome, before, after, is_calm, self._calm_run, limit, has_new_nodes
+        )
+        if outcome.code == 0 and not check:
+            for node in set(run.lost_nodes).intersection(world.named("off")):
+                world.data.keep_after_all(node)
+        self._note(invariants.judge_run(self, run))
+        self._remember(run)
+        guests = {vmid: [guest.node, bool(guest.runs_on)] for vmid, guest in after.guests.items()}
+        step = {"run": playbook, "check": check, "limit": limit, "extra": extra, "variables": variables}
+        self.steps.append({**step, "code": outcome.code, "changed": outcome.changed, "guests": guests})
+        return outcome
+
+    def judge_end(self, failures):
+        """When the faults end, following the printed advice reaches a clean state within three runs."""
+        texts = [f"{name} fails three times: {errors}" for name, errors in failures] or invariants.runs.list_leftovers(
+            self
+        )
+        self._note(("advice_leads_to_a_clean_state", text) for text in texts)
+
+    # -- playing
+
+    def look(self, *, is_excused=False):
+        """Read the state. Unless a person or a broken disk is to blame, nothing may have been lost meanwhile."""
+        before, self.state = self.state, State(self.world, self.state)
+        losses = invariants.data.list_losses(self.world.data, before, self.state, lambda _vmid: is_excused)
+        self._note(("newest_data_stays", f"Proxmox {text}") for text in losses)
+        return self.state
+
+    def _note(self, found):
+        self.violations += [(len(self.events) - 1, name, text) for name, text in found]
+
+    def _remember(self, run):
+        outcome, changed = run.outcome, bool(run.after.list_changes(run.before))
+        self.runs.append(run)
+        self._calm_run = run if run.is_calm else None
+        self.verdicts.append({"event": len(self.events) - 1, "playbook": run.playbook, "code": outcome.code})
+        self.verdicts[-1] |= {
+            "errors": outcome.errors,
+            "struck": outcome.struck,
+            "state": run.after.summarize(),
+        }
+        result = {0: "succeeded", None: "killed"}.get(outcome.code, "failed")
+        self.counts.update(
+            [("run", f"{run.playbook}{' --check' * run.check} {result}"), *(("fault", one) for one in outcome.struck)]
+        )
+        if run.is_preview:
+            self.counts["runs", "previews"] += 1
+            return
+        self.counts[
+            "runs", "changed something" if changed or (outcome.changed and outcome.writes) else "changed nothing"
+        ] += 1
+        self._unfinished.pop(run.playbook, None)
+        if outcome.code != 0 and outcome.writes:
+            self._unfinished[run.playbook] = run.extra
+        for node in run.lost_nodes:
+            is_complete = "node returns" not in outcome.struck and not run.is_selective
+            if node in self.world.online and outcome.code == 0 and is_complete:
+                self._recovered.discard(node)
+            elif outcome.writes:
+                self._recovered.add(node)
+        if run.playbook == "site" and outcome.code == 0:
+            self.checkout.applied = run.variables
+
+    def play(self, line):
+        """Return whether the event was possible."""
+        event, arguments = EVENTS[line["do"]], {key: line[key] for key in line if key not in ("do", "faults")}
+        self.events.append(line)
+        self._faults = copy.deepcopy(line.get("faults", []))
+        self.world.data.write(self.state.guests.values())
+        self.state = copy.copy(self.state)
+        self.state.volumes = self.world.data.list_volumes()
+        try:
+            event.play(self, **arguments)
+        except Impossible:
+            self.events.pop()
+            return False
+        if event.who != "operator":
+            self._calm_run = None
+        if event.who in ("others", "world"):
+            self.world.come_to_rest()
+            self.look(is_excused=event.who == "others" or line["do"] in ("new_boot_disk", "backups_are_lost"))
+        self.counts["event", line["do"]] += 1
+        return True
+
+    def _choose(self, weights):
+        """People mostly do what suggests itself."""
+        if not self.events:
+            return "edit"
+        last, world = self.events[-1]["do"], self.world
+        if not world.online or any("-shutdown.json" in name for name in self.state.files):
+            return self.random.choices(["start_up", "node_returns", "apply", "recover"], [8, 2, 1, 1])[0]
+        if not world.has_quorum(world.online[0]) and self.random.random() < 0.7:
+            return self.random.choice(["node_returns", "node_returns", "recover"])
+        if last in ("apply", "approve") and self.last_run:
+            if self.last_run.outcome.code == 2 and self.last_run.is_calm and world.online == world.members:
+                return "correct"
+            if self.last_run.outcome.writes and self.random.random() < 0.12:
+                return self.random.choice(["apply", "apply", "plan"])
+            if self.state.guests and not self.state.backups and self.random.random() < 0.6:
+                return "night"
+        if self.events[-1].get("faults") and self.last_run.outcome.code != 0 and self.random.random() < 0.6:
+            return last
+        if EVENTS[last].then and self.random.random() < (0.9 if last in ("edit", "plan", "correct") else 0.7):
+            return self.random.choice(EVENTS[last].then)
+        if world.online != world.members and self.random.random() < 0.3:
+            return "recover" if world.named("new") else "node_returns"
+        if self.list_drained() and self.random.random() < 0.3:
+            return "end_maintenance"
+        return self.random.choices(list(weights), list(weights.values()))[0]
+
+    def draw(self, length):
+        """Each story has its own mix of events, so that rare ones meet."""
+        weights = {name: event.weight * self.random.choice([0.2, 1, 1, 3]) for name, event in EVENTS.items()}
+        while len(self.events) < length - 1:
+            name = self._choose(weights)
+            try:
+                self.require(name in self.layout.get("events", EVENTS))
+                line = {"do": name, **EVENTS[name].draw(self)}
+            except Impossible:
+                continue
+            if (
+                EVENTS[name].who == "operator"
+                and name != "follow_advice"
+                and self.random.random() < self.layout["faults"]
+            ):
+                storages = [*self.storages, "backup"]
+                line["faults"] = [
+                    faults.draw(self.random, self.world, storages) for _ in range(self.random.choice([1, 1, 2]))
+                ]
+            self.play(json.loads(json.dumps(line)))
+        self.play({"do": "follow_advice"})
+        return self
+
+
+def draw(seed, length):
+    chance = random.Random(seed)
+    layout = draw_layout(chance)
+    layout["storages"] = chance.choice(
+        [["tank", "nas"], ["tank", "tank", "nas", "thin", "local"], ["tank"], ["nas", "thin"]]
+    )
+    layout["kinds"] = chance.choice([["vm"], ["vm", "container"], ["vm", "container"]])
+    layout["focus"], layout["git"] = chance.choice(["guests", "guests", "access"]), chance.random() < 0.3
+    layout["faults"] = chance.choice([0.1, 0.4, 0.7])
+    return Story(layout, seed).draw(length)
+
+
+def draw_for_rack(seed):
+    """Only what the demo's rack can play: it has no ZFS, and no fault can strike at a certain call."""
+    return Story({**PLAIN, "storages": ["nas", "local"], "events": _ON_RACK}, seed).draw(14)
+
+
+def replay(layout, events):
+    story = Story(layout)
+    for line in events:
+        story.play(line)
+    return story
+
+
+def describe(line):
+    text, arguments = EVENTS[line["do"]].text, {key: line[key] for key in line if key not in ("do", "faults")}
+    told = text(**arguments) if callable(text) else text.format(**arguments).removesuffix(" {}")
+    return told + "".join(f", with the fault: {faults.describe(fault)}" for fault in line.get("faults", ()))
+
+
+def classify(violation):
+    """Return what is left of a violation without its names and numbers."""
+    _number, name, text = violation
+    return name, re.sub(r"\d+", "N", text.partition(": ")[0])
+
+
+def shrink(story, violation, is_late):
+    """Return the shortest story that still has such a violation, as far as leaving out events, edits and faults finds it."""
+
+    def find(events):
+        shorter = replay(story.layout, events)
+        found = next((one for one in shorter.violations if classify(one) == classify(violation)), None)
+        return (shorter.events[: found[0] + 1], found) if found else None
+
+    best = story.events[: violation[0] + 1], violation
+    size = max(1, len(best[0]) // 2)
+    while size and not is_late():
+        end = len(best[0]) - 1
+        while end > 0 and not is_late():
+            best = find(best[0][: max(0, end - size)] + best[0][end:]) or best
+            end = min(end - size, len(best[0]) - 1)
+        size //= 2
+    for number, name, part in list(_list_parts(best[0])):
+        if number < len(best[0]) and part in best[0][number].get(name, ()) and not is_late():
+            line = {**best[0][number], name: [one for one in best[0][number][name] if one != part]}
+            best = find([*best[0][:number], line, *best[0][number + 1 :]]) or best
+    return best
+
+
+def _list_parts(events):
+    for number, line in enumerate(events):
+        for name in ("edits", "faults"):
+            for part in line.get(name, ()):
+                yield number, name, part

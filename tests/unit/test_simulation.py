@@ -1,0 +1,31 @@
+"""The simulation repeats itself, and the stories that have found faults pass. `make test` and `make test-all` draw stories."""
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+import yaml
+
+FIXED = Path(__file__).parents[1] / "simulation/fixed_faults.yml"
+
+
+def simulate(*options):
+    done = subprocess.run([sys.executable, "-m", "simulation", *options], capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+def test_a_seed_gives_its_story_whatever_came_before(tmp_path):
+    files = [tmp_path / "alone.json", tmp_path / "second.json"]
+    simulate("--seed=2", "--stories=1", "--length=25", f"--record={files[0]}")
+    simulate("--seed=1", "--stories=2", "--length=25", f"--record={files[1]}")
+    alone, second = (json.loads(file.read_text())[-1] for file in files)
+    assert (len(alone["events"]), alone["events"]) == (25, second["events"])
+    outcomes = [[(run["code"], run["struck"], run["state"]) for run in story["verdicts"]] for story in (alone, second)]
+    assert outcomes[0] == outcomes[1]
+
+
+def test_fixed_faults_stay_fixed():
+    output = simulate(f"--replay={FIXED}")
+    assert output.count("\n== ") == sum(len(story["events"]) for story in yaml.safe_load(FIXED.read_text()))
