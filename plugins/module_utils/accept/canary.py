@@ -36,7 +36,7 @@ class Canary:
 
     @property
     def record(self) -> Record:
-        if (found := own_guests.read(self.machine)) is None:
+        if (found := own_guests.CANARY.find(self.machine)) is None:
             raise ProxmoxError("There is no canary.")
         return found
 
@@ -48,7 +48,7 @@ class Canary:
 
     @property
     def exists(self) -> bool:
-        record = own_guests.read(self.machine)
+        record = own_guests.CANARY.find(self.machine)
         return bool(record and own_guests.node_of(self.machine, record))
 
     @property
@@ -72,7 +72,7 @@ class Canary:
         self.remove()
         mark = f"Made by accept.yml {uuid.uuid4().hex}. It is removed by the next run."
         record = Record(self._spare(node, first), mark, [])
-        own_guests.store(self.machine, record)
+        own_guests.CANARY.write(self.machine, record)
         # An ARM machine has no firmware but UEFI
         hardware: dict[str, Any] = {"memory": 128}
         if platform.machine() == architectures.ARM:
@@ -135,7 +135,7 @@ class Canary:
         # a storage that does not answer would also stand in the way of the removal
         self._content(node, storage, "backup", record.vmid)
         record.backups.append([node, storage])
-        own_guests.store(self.machine, record)
+        own_guests.CANARY.write(self.machine, record)
         quiet = {"notes-template": record.mark, "notification-mode": "legacy-sendmail"}
         self.api.post(
             f"/nodes/{node}/vzdump",
@@ -181,7 +181,7 @@ class Canary:
 
     def remove(self) -> None:
         """The canary and its backups. Whatever has got its VMID since stays."""
-        if (record := own_guests.read(self.machine)) is None:
+        if (record := own_guests.CANARY.find(self.machine)) is None:
             return
         nodes = {row["node"]: row["status"] for row in self.api.get("/nodes")}
         online = [name for name, status in nodes.items() if status != "offline"]
@@ -202,7 +202,7 @@ class Canary:
         except ProxmoxError as error:
             error.hint = f"To give up on the backups of the VMID {record.vmid}, remove {own_guests.PATH}."
             raise
-        own_guests.forget(self.machine)
+        own_guests.CANARY.remove(self.machine)
 
     def _remove_backups(self, node: str, storage: str, record: Record) -> None:
         for row in self._content(node, storage, "backup", record.vmid):

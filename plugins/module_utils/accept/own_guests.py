@@ -6,19 +6,16 @@
 
 from __future__ import annotations
 
-import json
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 
 from ..api.connection import Api
-from ..core.errors import ProxmoxError
-from ..node.files import write
 from ..node.machine import Machine
+from ..node.stored import Stored
 from ..resources.guests import located
 from ..restores.journal import Journal
 from .units import PREFIX
 
 PATH = f"/etc/pve/priv/{PREFIX}.json"
-FORMAT = 1
 
 
 @dataclass
@@ -32,29 +29,14 @@ class Record:
     mark: str
     backups: list[list[str]]
 
-
-def read(machine: Machine) -> Record | None:
-    if not (text := machine.read(PATH)):
-        return None
-    try:
-        data = json.loads(text)
-        if data["format"] != FORMAT:
-            raise ProxmoxError(f"{PATH} has format {data['format']}.", hint="Use a newer release of this collection.")
-        found = Record(int(data["vmid"]), data["mark"].strip(), [[node, store] for node, store in data["backups"]])
-        if not found.mark:
+    def __post_init__(self) -> None:
+        self.vmid, self.mark = int(self.vmid), self.mark.strip()
+        self.backups = [[node, storage] for node, storage in self.backups]
+        if not self.mark:
             raise ValueError("no mark")
-    except (ValueError, KeyError, TypeError, AttributeError) as error:
-        hint = "Remove it, and look for a VM with the name accept-canary."
-        raise ProxmoxError(f"{PATH} is damaged ({error}).", hint=hint) from error
-    return found
 
 
-def store(machine: Machine, record: Record) -> None:
-    write(machine.path(PATH), json.dumps({"format": FORMAT, **asdict(record)}) + "\n", 0o600)
-
-
-def forget(machine: Machine) -> None:
-    machine.path(PATH).unlink(missing_ok=True)
+CANARY = Stored(PATH, Record, hint="Remove it, and look for a VM with the name accept-canary.")
 
 
 def node_of(machine: Machine, record: Record) -> str | None:
@@ -73,7 +55,7 @@ def others(api: Api, machine: Machine) -> list[located.Row]:
 
 
 def _vmids(machine: Machine) -> set[int]:
-    record = read(machine)
+    record = CANARY.find(machine)
     if not (record and node_of(machine, record)):
         return set()
     restores = Journal(machine).read().restores.items()

@@ -10,20 +10,18 @@ Each entry is written before the change that it describes, so that the next run 
 from __future__ import annotations
 
 import contextlib
-import json
-from collections.abc import Iterable, Iterator
-from dataclasses import asdict, dataclass, field
+from collections.abc import Iterable
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from ..core.errors import ProxmoxError
-from ..node.files import write
 from ..node.machine import Machine
+from ..node.stored import Stored
 
 if TYPE_CHECKING:
     from ..node.answer import ReplicationInfo
 
 PATH = "/etc/pve/priv/baremetal-proxmox-losses.json"
-FORMAT = 1
 
 
 @dataclass
@@ -84,11 +82,13 @@ class State:
         return held
 
 
-def read(machine: Machine) -> State:
-    # pmxcfs resolves the path for each block, so a reader can get parts of two versions
-    with contextlib.suppress(ProxmoxError):
-        return _parse(machine.read(PATH))
-    return _parse(machine.read(PATH))
+LOSSES = Stored(
+    PATH,
+    State,
+    hint="Remove it, and look for disabled replication jobs and for HA guests without failback.",
+    lock="baremetal-proxmox-losses",
+)
+read = LOSSES.read
 
 
 def list_rejoining(machine: Machine) -> list[str]:
@@ -105,30 +105,3 @@ def mark_paused(machine: Machine, jobs: Iterable[ReplicationInfo]) -> None:
         with contextlib.suppress(ProxmoxError):
             if job["error"] and f"/cluster/replication/{job['id']}" in read(machine).list_held_paths():
                 job["paused"] = True
-
-
-@contextlib.contextmanager
-def editing(machine: Machine, state: State) -> Iterator[State]:
-    """Store the state afterwards. Only the run that holds the cluster may do so."""
-    yield state
-    text = None if state == State() else json.dumps({"format": FORMAT, **asdict(state)}) + "\n"
-    if text is None:
-        machine.path(PATH).unlink(missing_ok=True)
-    elif text != machine.read(PATH):
-        write(machine.path(PATH), text, 0o600)
-
-
-def _parse(text: str | None) -> State:
-    if not text:
-        return State()
-    try:
-        data = json.loads(text)
-        if data["format"] != FORMAT:
-            raise ProxmoxError(f"{PATH} has format {data['format']}.", hint="Use a newer release of this collection.")
-        guests = {}
-        for vmid, guest in data["guests"].items():
-            guests[vmid] = Affected(**{**guest, "parked": guest["parked"] and Parked(**guest["parked"])})
-        return State(dict(data["rejoining"]), guests, [Pin(**pin) for pin in data["pins"]])
-    except (ValueError, KeyError, TypeError, AttributeError) as error:
-        hint = "Remove it, and look for disabled replication jobs and for HA guests without failback."
-        raise ProxmoxError(f"{PATH} is damaged ({error}).", hint=hint) from error

@@ -10,18 +10,13 @@ Times are seconds since the epoch, by the clock of the node that wrote them.
 from __future__ import annotations
 
 import contextlib
-import json
 import time
-from collections.abc import Iterator
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 
-from ..core.errors import ProxmoxError
-from ..node import cfs
-from ..node.files import write
 from ..node.machine import Machine
+from ..node.stored import Stored
 
 PATH = "/etc/pve/priv/baremetal-proxmox.json"
-FORMAT = 1
 
 
 def moment(seconds: float) -> str:
@@ -91,6 +86,14 @@ class State:
     ha: Disarmed | None = None
 
 
+_RECORD = Stored(
+    PATH,
+    State,
+    hint="Remove it if no run is at work, no node is in maintenance, and HA is armed.",
+    lock="baremetal-proxmox",
+)
+
+
 class Record:
     def __init__(self, machine: Machine) -> None:
         self.machine = machine
@@ -102,42 +105,7 @@ class Record:
         return local is not None and bool(local.st_mode & 0o200)
 
     def read(self) -> State:
-        # pmxcfs resolves the path for each block, so a reader can get parts of two versions
-        for _attempt in range(3):
-            text = self.machine.read(PATH)
-            with contextlib.suppress(ProxmoxError):
-                return _parse(text)
-        return _parse(text)
+        return _RECORD.read(self.machine)
 
-    @contextlib.contextmanager
-    def edit(self, timeout: float = 150.0) -> Iterator[State]:
-        """Reads and writes under the lock of pmxcfs. Unlike C(Machine.read), it can be used from a second thread."""
-        path = self.machine.path(PATH)
-        with cfs.locked(self.machine.root, "baremetal-proxmox", timeout):
-            text = path.read_text() if path.exists() else None
-            state = _parse(text)
-            yield state
-            if state == State():
-                path.unlink(missing_ok=True)
-            elif state != _parse(text):
-                write(path, json.dumps({"format": FORMAT, **asdict(state)}, indent=2) + "\n", 0o600)
-
-
-def _parse(text: str | None) -> State:
-    if not text:
-        return State()
-    try:
-        data = json.loads(text)
-        if data["format"] != FORMAT:
-            raise ProxmoxError(f"{PATH} has format {data['format']}.", hint="Use a newer release of this collection.")
-        return State(
-            holder=Holder(**data["holder"]) if data["holder"] else None,
-            nodes={name: Maintenance(**one) for name, one in data["nodes"].items()},
-            steps={name: Disruption(**one) for name, one in data["steps"].items()},
-            ha=Disarmed(**data["ha"]) if data["ha"] else None,
-        )
-    except (ValueError, KeyError, TypeError, AttributeError) as error:
-        raise ProxmoxError(
-            f"{PATH} is damaged ({error}).",
-            hint="Remove it if no run is at work, no node is in maintenance, and HA is armed.",
-        ) from error
+    def edit(self, timeout: float = 150.0) -> contextlib.AbstractContextManager[State]:
+        return _RECORD.edit(self.machine, timeout)

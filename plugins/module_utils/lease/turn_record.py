@@ -10,18 +10,17 @@ It has a file of its own: the lock of disruptive steps is held for hours, and ea
 from __future__ import annotations
 
 import contextlib
-import json
 from collections.abc import Iterator
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, replace
 
+from ..core.errors import ProxmoxError
 from ..node import cfs
-from ..node.files import write
 from ..node.machine import Machine
+from ..node.stored import Stored
 from .lock import working
 from .record import Holder
 
 PATH = "/etc/pve/priv/baremetal-proxmox-turn.json"
-FORMAT = 1
 
 
 @dataclass
@@ -43,33 +42,25 @@ class Turns:
         self.last = replace(by, workers={})
 
 
+_TURNS = Stored(PATH, Turns, hint="", lock="baremetal-proxmox-turn")
+
+
 def read(machine: Machine) -> Turns:
     """A damaged record counts as empty, because it must not stop a repair."""
     try:
-        data = json.loads(machine.path(PATH).read_text())
-        turns = Turns(_holder(data["holder"]), _holder(data["last"]), str(data["earlier"]))
-        if turns.holder and not working(turns.holder):
-            # it was killed, and nobody knows how far it got
-            turns.note_change(turns.holder)
-            turns.holder = None
-    except (OSError, ValueError, KeyError, TypeError, AttributeError):
+        turns = _TURNS.parse(machine.path(PATH).read_text()) or Turns()
+    except (OSError, ValueError, ProxmoxError):
         return Turns()
+    if turns.holder and not working(turns.holder):
+        # it was killed, and nobody knows how far it got
+        turns.note_change(turns.holder)
+        turns.holder = None
     return turns
-
-
-def _holder(data: object) -> Holder | None:
-    if not isinstance(data, dict):
-        return None
-    holder = Holder(**data)
-    return replace(holder, since=float(holder.since), renewed=float(holder.renewed))
 
 
 @contextlib.contextmanager
 def edit(machine: Machine, timeout: float = 150.0) -> Iterator[Turns]:
-    with cfs.locked(machine.root, "baremetal-proxmox-turn", timeout):
+    with cfs.locked(machine.root, _TURNS.lock, timeout):
         turns = read(machine)
         yield turns
-        if turns == Turns():
-            machine.path(PATH).unlink(missing_ok=True)
-        else:
-            write(machine.path(PATH), json.dumps({"format": FORMAT, **asdict(turns)}, indent=2) + "\n", 0o600)
+        _TURNS.update(machine, turns, None)

@@ -15,6 +15,7 @@ from ..core.errors import ProxmoxError
 from . import ceph_releases as releases
 from .files import write
 from .machine import Machine
+from .stored import Stored
 
 PATH = "/etc/pve/priv/baremetal-proxmox-ceph-upgrade.json"
 
@@ -33,12 +34,8 @@ class Record:
 
     @classmethod
     def read(cls, machine: Machine) -> Record | None:
-        text = machine.read(PATH)
-        try:
-            return cls(**json.loads(text)) if text else None
-        except (TypeError, ValueError) as error:
-            hint = "Check noout, max_mds and allow_standby_replay, then delete the file."
-            raise ProxmoxError(f"{machine.hostname}: {PATH} is damaged: {error}.", hint=hint) from error
+        hint = "Check noout, max_mds and allow_standby_replay, then delete the file."
+        return Stored(PATH, cls, hint, format=None).find(machine)
 
     def save(self, machine: Machine) -> None:
         stored = asdict(self)

@@ -6,15 +6,13 @@
 
 from __future__ import annotations
 
-import json
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 
 from ..core.errors import ProxmoxError
-from .files import write
 from .machine import Machine
+from .stored import Stored
 
 PATH = "/etc/pve/priv/baremetal-proxmox-shutdown.json"
-FORMAT = 1
 OPEN = "the cluster was shut down with shutdown.yml, and has not been started completely"
 REMEDY = "Run startup.yml"
 
@@ -33,23 +31,8 @@ class Shutdown:
     epoch: int = 0
     stopped: bool = False
 
-    @classmethod
-    def read(cls, machine: Machine) -> Shutdown | None:
-        """Needs no quorum."""
-        text = machine.read(PATH)
-        if text is None:
-            return None
-        try:
-            data = json.loads(text)
-            if (found := data.pop("format")) != FORMAT:
-                raise ProxmoxError(f"{PATH} has format {found}.", hint="Use a newer release of this collection.")
-            return cls(**data)
-        except (ValueError, KeyError, TypeError, AttributeError) as error:
-            hint = "See 'Start by hand' in docs/shutdown.md."
-            raise ProxmoxError(f"{PATH} is damaged ({error}).", hint=hint) from error
 
-    def save(self, machine: Machine) -> None:
-        write(machine.path(PATH), json.dumps({"format": FORMAT, **asdict(self)}, indent=2) + "\n", 0o600)
+SHUTDOWN = Stored(PATH, Shutdown, hint="See 'Start by hand' in docs/shutdown.md.", may_be_empty=False)
 
 
 def is_open(machine: Machine) -> bool:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager
 from typing import Any, TypeVar
 
 from ..core.effects import Declared
@@ -46,10 +45,12 @@ class Ledger:
         self.kept: dict[str, list[str]] = {}
         self.unfinished: list[str] = []
 
-    def editing(self) -> AbstractContextManager[losses.State]:
-        if self.is_preview:
-            return contextlib.nullcontext(self.state)
-        return losses.editing(self.machine, self.state)
+    @contextlib.contextmanager
+    def editing(self) -> Iterator[losses.State]:
+        """Store the state afterwards. This run holds the cluster, and so needs no further lock."""
+        yield self.state
+        if not self.is_preview:
+            losses.LOSSES.update(self.machine, self.state, losses.LOSSES.find(self.machine))
 
     def make(self, change: Declared, work: Callable[[], object]) -> bool:
         """Make and list a quick change that can be repeated. C(work) returns False if Proxmox does not allow it now."""

@@ -65,7 +65,7 @@ class AcceptCleanup(OnCluster):
                 with held(machine, "acceptance"):
                     scratch_pool.remove(ceph)
             return _result([f"the Ceph pool {scratch_pool.NAME}"])
-        if (record := own_guests.read(machine)) is None:
+        if (record := own_guests.CANARY.find(machine)) is None:
             return _result([])
         # opening it removes the copy of an interrupted restore
         with opened(module, api, machine, "acceptance"):

@@ -21,7 +21,7 @@ from ..gate.arming import Arming
 from ..lease import lock
 from ..lease.record import Record
 from ..node.machine import Machine
-from ..node.shutdown_record import Shutdown
+from ..node.shutdown_record import SHUTDOWN, Shutdown
 
 # Flags are the administrator's business, or ours
 _FLAGS = ("OSDMAP_FLAGS", "OSD_FLAGS")
@@ -76,7 +76,7 @@ class Cluster:
 
     def save(self, record: Shutdown) -> None:
         if self.real:
-            record.save(self.machine)
+            SHUTDOWN.write(self.machine, record)
 
     def result(self, **more: object) -> dict[str, Any]:
         lines = [f"{one['action']} {one.get('item') or one['vmid']}\n" for one in self.changes]

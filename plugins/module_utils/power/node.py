@@ -22,7 +22,7 @@ from ..core.wait import Deadline
 from ..node import commands, shutdown_record
 from ..node.files import write
 from ..node.machine import Machine
-from ..node.shutdown_record import Shutdown
+from ..node.shutdown_record import SHUTDOWN
 from . import guests
 
 # A unit that is skipped would not stop the guests at the next shutdown either, so only its command changes
@@ -97,7 +97,7 @@ class Node:
     def _require_stopped(self) -> None:
         if not (self.real and self.machine.has_proxmox):
             return
-        name, record = self.machine.hostname, Shutdown.read(self.machine)
+        name, record = self.machine.hostname, SHUTDOWN.find(self.machine)
         if not (record and record.stopped):
             raise InputError(f"{name}: its cluster has not been stopped.", hint="Run shutdown.yml for that cluster.")
         with contextlib.closing(self.connect()) as api:
@@ -114,7 +114,7 @@ class Node:
 
     def _until_booted(self, deadline: Deadline) -> None:
         """pve-guests has to pass while the record exists. It also waits for the node's startall-onboot-delay."""
-        record = Shutdown.read(self.machine)
+        record = SHUTDOWN.find(self.machine)
         if record is None or self.machine.lstat(STOPPED):
             return
 

@@ -14,7 +14,7 @@ from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import listed
 from ..lease.record import Record
 from ..node import shutdown_record
-from ..node.shutdown_record import Shutdown
+from ..node.shutdown_record import SHUTDOWN, Shutdown
 from . import guests
 from .cluster import Cluster
 
@@ -26,7 +26,7 @@ class Start(Cluster):
             return self.result(recorded=False)
         with self.locked("startup"):
             # another run may have finished it while this one was waiting for the lock
-            if record := Shutdown.read(self.machine):
+            if record := SHUTDOWN.find(self.machine):
                 self._undo(record, online)
         return self.result(recorded=True)
 
@@ -68,7 +68,7 @@ class Start(Cluster):
                 hint="Remove the cause, or add the VMIDs to pve_power_skip. Then run startup.yml again.",
             )
         if self.real:
-            self.machine.path(shutdown_record.PATH).unlink(missing_ok=True)
+            SHUTDOWN.remove(self.machine)
         self.changes.append(wording.item("remove", "the record of the shutdown"))
 
     def _start_guests(self, record: Shutdown, online: Sequence[str]) -> list[str]:

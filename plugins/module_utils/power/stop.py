@@ -23,7 +23,7 @@ from ..gate import checks
 from ..lease.away import in_maintenance
 from ..lease.record import Record
 from ..node import ceph_record
-from ..node.shutdown_record import Shutdown
+from ..node.shutdown_record import SHUTDOWN, Shutdown
 from ..resources.guests.settling import MOVING
 from . import controller, guests
 from .cluster import Cluster
@@ -38,7 +38,7 @@ _MOMENT = 20
 class Stop(Cluster):
     def run(self) -> dict[str, Any]:
         name, nodes = self.members()
-        online, record = [node for node in nodes if nodes[node]], Shutdown.read(self.machine)
+        online, record = [node for node in nodes if nodes[node]], SHUTDOWN.find(self.machine)
         judge(self.module, self._confirmation(name))
         if not Record(self.machine).writable:
             if record and record.stopped:
@@ -47,7 +47,7 @@ class Stop(Cluster):
             hint = checks.advise_without_quorum("Bring the other nodes back first.")
             raise ProxmoxError(f"{self.machine.hostname} has no quorum.", hint=hint)
         with self.locked("shutdown"):
-            record = Shutdown.read(self.machine)
+            record = SHUTDOWN.find(self.machine)
             # an interrupted run has turned nodes off, which explains an unhealthy Ceph
             finishing = bool(record and record.stopped and nodes.keys() - {*online, *self.params["offline"]})
             ceph_record.require_finished(self.machine)

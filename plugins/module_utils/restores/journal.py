@@ -9,18 +9,13 @@ An entry is written before Proxmox is asked, so that the next run knows what a k
 
 from __future__ import annotations
 
-import contextlib
-import json
-from collections.abc import Iterator
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
+from functools import partial
 
-from ..core.errors import ProxmoxError
-from ..node import cfs
-from ..node.files import write
 from ..node.machine import Machine
+from ..node.stored import Stored
 
 PATH = "/etc/pve/priv/baremetal-proxmox-restores.json"
-FORMAT = 1
 
 
 @dataclass
@@ -82,28 +77,18 @@ class State:
     drills: dict[int, Drill] = field(default_factory=dict)
 
 
+RESTORES = Stored(
+    PATH,
+    State,
+    hint="Remove it, and look for guests with the tag drill or the lock create.",
+    lock="baremetal-proxmox-restores",
+)
+
+
 class Journal:
     def __init__(self, machine: Machine) -> None:
-        self.machine = machine
-
-    def read(self) -> State:
-        # pmxcfs resolves the path for each block, so a reader can get parts of two versions
-        for _attempt in range(3):
-            text = self.machine.read(PATH)
-            with contextlib.suppress(ProxmoxError):
-                return _parse(text)
-        return _parse(text)
-
-    @contextlib.contextmanager
-    def edit(self) -> Iterator[State]:
-        with cfs.locked(self.machine.root, "baremetal-proxmox-restores"):
-            text = self.machine.read(PATH)
-            state = _parse(text)
-            yield state
-            if state == State():
-                self.machine.path(PATH).unlink(missing_ok=True)
-            elif state != _parse(text):
-                write(self.machine.path(PATH), json.dumps({"format": FORMAT, **asdict(state)}) + "\n", 0o600)
+        self.read = partial(RESTORES.read, machine)
+        self.edit = partial(RESTORES.edit, machine)
 
     def put(self, entry: Entry) -> None:
         with self.edit() as state:
@@ -112,19 +97,3 @@ class Journal:
     def drop(self, *vmids: int) -> None:
         with self.edit() as state:
             state.restores = {vmid: one for vmid, one in state.restores.items() if vmid not in vmids}
-
-
-def _parse(text: str | None) -> State:
-    if not text:
-        return State()
-    try:
-        data = json.loads(text)
-        if data["format"] != FORMAT:
-            raise ProxmoxError(f"{PATH} has format {data['format']}.", hint="Use a newer release of this collection.")
-        return State(
-            {int(vmid): Entry(**one) for vmid, one in data["restores"].items()},
-            {int(vmid): Drill(**one) for vmid, one in data["drills"].items()},
-        )
-    except (ValueError, KeyError, TypeError, AttributeError) as error:
-        hint = "Remove it, and look for guests with the tag drill or the lock create."
-        raise ProxmoxError(f"{PATH} is damaged ({error}).", hint=hint) from error

@@ -38,13 +38,18 @@ def calls(site):
 
 
 def state(site):
-    return site.guests(), site.volumes(), sorted(site.root.glob("srv/backup/dump/*")), own_guests.read(site.machine)
+    return (
+        site.guests(),
+        site.volumes(),
+        sorted(site.root.glob("srv/backup/dump/*")),
+        own_guests.CANARY.find(site.machine),
+    )
 
 
 def test_the_calls_of_its_whole_life(site):
     before = state(site)
     assert canary(site, **CREATE)["done"] == ["create the canary on pve1"]
-    mark = own_guests.read(site.machine).mark
+    mark = own_guests.CANARY.find(site.machine).mark
     devices = {"scsihw": "virtio-scsi-single", "scsi0": "guests:1", "net0": "virtio,bridge=vmbr0,link_down=1"}
     settings = {"vmid": "9000000", "name": "accept-canary", "description": mark, "memory": "128", "kvm": "1", **devices}
     assert site.writes == [("POST", "/nodes/pve1/qemu", settings)]
@@ -75,7 +80,7 @@ def test_the_calls_of_its_whole_life(site):
 @pytest.mark.parametrize("arguments", WAY)
 def test_check_mode(site, arguments):
     assert canary(site, check=True, **arguments)["changed"]
-    assert (site.writes, own_guests.read(site.machine)) == ([], None)
+    assert (site.writes, own_guests.CANARY.find(site.machine)) == ([], None)
 
 
 @pytest.mark.slow
@@ -115,14 +120,14 @@ def test_vmids_with_a_volume_a_permission_or_a_firewall_are_left_alone(site):
     site.write("user.cfg", "user:alice@pve:1:0::::::\nacl:1:/vms/9000001:alice@pve:PVEAuditor:\n")
     site.write("firewall/9000002.fw", "[OPTIONS]\n")
     canary(site, **CREATE)
-    assert own_guests.read(site.machine).vmid == 9000003
+    assert own_guests.CANARY.find(site.machine).vmid == 9000003
 
 
 def test_a_backup_storage_that_is_gone_does_not_hold_the_record(site):
     for arguments in WAY[:3:2]:
         canary(site, **arguments)
     site.call("DELETE", "/storage/backup")
-    assert not clean(site).get("failed") and own_guests.read(site.machine) is None
+    assert not clean(site).get("failed") and own_guests.CANARY.find(site.machine) is None
 
 
 @pytest.mark.parametrize("text", ["[]", '{"format": 2}', '{"format": 1, "vmid": 110, "mark": " ", "backups": []}'])

@@ -9,7 +9,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph_record, shutdown_record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.shutdown_record import Shutdown
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.shutdown_record import SHUTDOWN, Shutdown
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import cluster_power as cluster_operation
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_power as node_operation
 from ansible_collections.baremetal.proxmox.plugins.module_utils.power import controller, guests, node
@@ -119,7 +119,7 @@ class Power:
 
     @property
     def record(self):
-        return Shutdown.read(self.machine)
+        return SHUTDOWN.find(self.machine)
 
     @property
     def running(self):

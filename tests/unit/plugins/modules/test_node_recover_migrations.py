@@ -84,7 +84,7 @@ def test_run_from_outside_the_cluster_refuses_too(site):
 
 def test_job_that_is_still_paused_is_not_run(site):
     recover_and_boot(site)
-    with losses.editing(site.machine, site.record()) as state:
+    with losses.LOSSES.edit(site.machine) as state:
         state.guests["101"].outdated = []
     assert "has paused its job 101-0" in migrate(site)["msg"] and site.writes == []
 
@@ -118,7 +118,7 @@ def test_end_of_a_maintenance_returns_no_guest_to_its_newer_data(site):
     site.replicate("101-0", "pve2")
     manage(site, 101, "pve1,pve2")
     assert drain(site).get("msg") is None
-    with losses.editing(site.machine, site.record()) as state:
+    with losses.LOSSES.edit(site.machine) as state:
         state.guests["101"] = losses.Affected("pve1", outdated=["pve1"], jobs=["101-0"])
     assert "pve_recover_node=pve1" in drain(site, state="absent")["msg"]
     site.rounds(6)

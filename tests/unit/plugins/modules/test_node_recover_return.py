@@ -254,7 +254,7 @@ def test_the_record_ends_with_the_last_hold_of_a_guest(site):
     site.kill("pve3", 600)
     site.recover()
     site.set_offline()
-    with losses.editing(site.machine, site.record()) as state:
+    with losses.LOSSES.edit(site.machine) as state:
         state.rejoining.clear()
     assert site.record().guests["101"].outdated == ["pve3"]
     assert site.recover().get("msg") is None
