@@ -605,9 +605,10 @@ def _ceph(module: AnsibleModule, machine: Machine) -> dict[str, Any]:
 
 def _api(module: AnsibleModule, machine: Machine, asked: set[str]) -> dict[str, Any]:
     # Not at the top: the bare-machine part must not pay for the client, nor need its libraries
-    from ..module_utils.api import disk_health, guest_keys, status
+    from ..module_utils.api import disk_health, status
+    from ..module_utils.health.guests import host_keys
 
-    keys = functools.partial(guest_keys.read, machine, module.params["guests"], module.warn)
+    keys = functools.partial(host_keys.read, machine, module.params["guests"], module.warn)
     readers = {**status.READERS, "guest_keys": keys, "disks": functools.partial(disk_health.read, machine)}
     found = status.read_status(machine, {part: readers[part] for part in asked})
     losses.mark_paused(machine, found.get("replication", ()))

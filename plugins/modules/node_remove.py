@@ -37,11 +37,10 @@ options:
   recover:
     description:
       - Guests of a dead node to keep, by VMID. They are not started.
-      - A guest whose disks are all on shared storages moves to this node, or to another one if this node lacks them. A
-        lock that a task on the dead node has left is removed.
-      - A replicated guest moves to a node that has replicas of all its local disks, this one if possible. It loses what
-        it wrote after the last replication. With several replicas, run the module on the node with the latest one. Those
-        of disabled jobs are only used if there is no other job.
+      - A guest whose disks are all on shared storages moves to this node, or to another one if this node lacks something
+        that the guest needs. A lock that a task on the dead node has left is removed.
+      - A replicated guest moves to the node that has the latest replicas of all its local disks. It loses what it wrote
+        after the last replication.
       - A guest with a path or a PCI address of the dead node is refused, unless the path has C(shared=1).
     type: list
     elements: int

@@ -73,6 +73,13 @@ options:
     elements: str
     default: []
     version_added: 0.6.0
+  nodes:
+    description:
+      - By the name of a node, its C(memory) in bytes, and the network C(interfaces) that it will have, by their names.
+      - The nodes for new guests are chosen with them.
+    type: dict
+    default: {}
+    version_added: 0.7.0
   return_warnings:
     description: Return warnings as RV(warned) instead of showing them, so that those of many hosts can be shown together.
     type: bool
@@ -282,6 +289,10 @@ def compare(module: _Module) -> dict[str, Any]:
     with batch.Connections(View(module, {})) as connections:
         _recall(module, connections)
         connections.planned += [(Node, name) for name in module.params["joining"]]
+        for name, node in module.params["nodes"].items():
+            connections.forecast.interfaces[name] = node.get("interfaces") or {}
+            if name in module.params["joining"] and node.get("memory"):
+                connections.forecast.joining[name] = node["memory"]
         for step, given in zip(module.params["steps"], module.given, strict=True):
             found = [*map(_work, step["work"]), *_changes(module, step, given, connections)]
             lines = [Line(Change("", text), "problem") for text in step["problems"]]
@@ -336,9 +347,6 @@ def _changes(
                 yield from _on_node(module, name, modules[name], reboots=step["reboots"])
             # a plan has many modules, so "config" would not say what the item is
             problems += [re.sub(r"^config\[", f"{name.removeprefix('node_')}[", text) for text in _texts(refusals)]
-    if "node_network" in own and not problems:
-        interfaces = modules["node_network"].get("config") or ()
-        connections.forecast.declared_interfaces.update(one["name"] for one in interfaces)
     others = {name: options for name, options in modules.items() if name not in own}
     if others and not module.params["stopped"]:
         with errors.collected(failures):
@@ -398,6 +406,7 @@ def main() -> None:
             "host": {"type": "str"},
             "stopped": TEXTS,
             "joining": TEXTS,
+            "nodes": {"type": "dict", "default": {}},
             "tracking": {**TEXTS, "elements": "dict"},
             "wait": {"type": "bool", "default": False},
             "return_warnings": {"type": "bool", "default": False},

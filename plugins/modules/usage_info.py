@@ -157,6 +157,7 @@ from ..module_utils.node.machine import Machine
 from ..module_utils.resources.backups import gaps
 from ..module_utils.resources.backups.catalog import Catalog
 from ..module_utils.restores.journal import Journal, State
+from ..module_utils.view.cluster import ClusterView
 
 Row = dict[str, Any]
 _UNREAD: Row = {"left_out": None, "recent_backup": None}
@@ -164,7 +165,7 @@ _UNREAD: Row = {"left_out": None, "recent_backup": None}
 
 def usage(client: Client, journal: State | None = None, since: float | None = None) -> dict[str, Any]:
     """Without the temporary copies of drills. C(since): the time of the oldest backup that is recent."""
-    catalog = Catalog(Api(client))
+    catalog = Catalog(ClusterView(Api(client)))
     journal = journal or State()
     copies = {vmid for vmid, one in journal.restores.items() if one.mark}
     rows = [row for row in capacity.resources(client) if row.get("vmid") not in copies]

@@ -12,7 +12,7 @@ CONTROLLER = (
 )
 NODE = (
     "operations accept gather node_loss alerts health security power maintenance restores recovery certificates"
-    " resources disks gate sdn network cluster ceph lease bmc bmc_clients guests api node core"
+    " resources disks gate sdn network cluster ceph control view lease bmc bmc_clients guests api node core"
 )
 ORDER = [(top, name) for top, names in (("plugin_utils", CONTROLLER), ("module_utils", NODE)) for name in names.split()]
 
@@ -42,7 +42,7 @@ GUESTS = ("module_utils", "resources", "guests")
 # From the top. Each room may import those after it.
 GUEST_ROOMS = (
     "vm container common",
-    "run report review migration convoy local_volumes rollback rollback_start actions snapshot",
+    "run report review migration migration_plan move convoy local_volumes rollback rollback_start actions snapshot",
     "rebuild",
     "apply",
     "checks",
@@ -50,7 +50,7 @@ GUEST_ROOMS = (
     "reading",
     "image_files images",
     "options fields slots foreign",
-    "settling records node_files located",
+    "records node_files",
 )
 GUEST_PACKAGES = [PLUGINS / "module_utils/guests", *PLUGINS.joinpath(*GUESTS).glob("[!_]*/")]
 

@@ -6,23 +6,25 @@
 
 from __future__ import annotations
 
-import contextlib
 import platform
-import re
 import uuid
 from itertools import islice
 from typing import Any
 
 from ..api.connection import Api
-from ..core.errors import ProxmoxError, TaskError
+from ..control import power
+from ..control.tasks import await_tasks
+from ..core.errors import ProxmoxError
 from ..core.wait import Deadline
+from ..guests.guest import VM, Guest
+from ..guests.values import get_text
 from ..node import architectures
 from ..node.machine import Machine
 from ..resources.backups.catalog import Catalog
-from ..resources.backups.saved import is_on
 from ..resources.new_vmids import NewVmids
 from ..restores.restorer import Restorer
 from ..restores.space import Layout
+from ..view.cluster import ClusterView
 from . import own_guests, qm_cleanup
 from .own_guests import Record
 
@@ -58,12 +60,15 @@ class Canary:
     def status(self) -> Any:
         return self.api.get(f"{self.path}/status/current")
 
-    def _await_running(self, path: str) -> None:
+    @property
+    def guest(self) -> Guest:
+        return Guest(str(self.record.vmid), VM, self.node)
+
+    def _await_running(self, guest: Guest) -> None:
         """A VM whose disk fails, or whose migration has not resumed it, has a process, too."""
 
         def runs() -> tuple[bool, str]:
-            status = self.api.get(f"{path}/status/current")
-            state = str(status.get("qmpstatus") or status["status"])
+            state = ClusterView(self.api).read_status(guest).detail
             return state == "running", state
 
         Deadline(60).until("it to run", runs, interval=0.5)
@@ -93,12 +98,8 @@ class Canary:
     def _spare(self, node: str, first: int) -> int:
         """Nothing may belong to the VMID: Proxmox would remove it with the canary."""
         used = Restorer(self.api, self.machine).claimed_vmids()
-        stores = [
-            row["storage"]
-            for row in self.api.get(f"/nodes/{node}/storage", content="images")
-            if is_on(row.get("active"))
-        ]
-        for vmid in islice(NewVmids.read(self.api, self.machine).spares(first), _SPARES):
+        stores = [name for name, one in ClusterView(self.api).read_storages_on(node, "images").items() if one.is_active]
+        for vmid in islice(NewVmids.read(ClusterView(self.api, self.machine)).spares(first), _SPARES):
             if vmid in used or self.machine.lstat(f"/etc/pve/firewall/{vmid}.fw"):
                 continue
             if not any(self._content(node, storage, "images", vmid) for storage in stores):
@@ -106,25 +107,28 @@ class Canary:
         raise ProxmoxError(f"spare_vmid: none of the {_SPARES} VMIDs from {first} on is free.")
 
     def _content(self, node: str, storage: str, kind: str, vmid: int) -> list[Any]:
-        rows = self.api.get(f"/nodes/{node}/storage/{storage}/content", content=kind, vmid=vmid)
-        return [row for row in rows if str(row.get("vmid")) == str(vmid)]
+        return [
+            one.details
+            for one in ClusterView(self.api).list_volumes(node, storage, kind, vmid)
+            if one.vmid == str(vmid)
+        ]
 
     def restart(self) -> None:
         self.stop()
-        self.api.post(f"{self.path}/status/start")
-        self._await_running(self.path)
+        power.start(self.api, self.guest)
+        self._await_running(self.guest)
 
     def stop(self) -> None:
         if self.status()["status"] == "running":
             with qm_cleanup.awaited(self.api, self.node, self.record.vmid):
-                self.api.post(f"{self.path}/status/stop")
+                power.turn_off(self.api, self.guest)
 
     def migrate(self, target: str) -> None:
         running = self.status()["status"] == "running"
         self.api.post(f"{self.path}/migrate", target=target, online=running, **{"with-local-disks": True})
         Deadline(30).until(f"it to arrive on {target}", lambda: (self._is_on(target), None))
         if running:
-            self._await_running(self.path)
+            self._await_running(self.guest)
 
     def _is_on(self, node: str) -> bool:
         return own_guests.node_of(self.machine, self.record) == node
@@ -150,15 +154,15 @@ class Canary:
     def restore(self, first: int) -> None:
         """As a drill does: beside the original, and then the copy is removed."""
         record, restorer = self.record, Restorer(self.api, self.machine)
-        catalog = Catalog(self.api, [storage for _node, storage in record.backups], [record.vmid])
+        catalog = Catalog(ClusterView(self.api), [storage for _node, storage in record.backups], [record.vmid])
         backups = [one for one in catalog.of(record.vmid) if one.notes.strip() == record.mark]
         if not backups:
             raise ProxmoxError("Its backup is not on the storage.")
         saved = catalog.saved(backups[0])
         entry = restorer.copy(self.node, backups[0], saved, Layout.of(saved, {}), first)
         try:
-            self.api.post(f"{entry.path}/status/start")
-            self._await_running(entry.path)
+            power.start(self.api, entry.guest)
+            self._await_running(entry.guest)
         finally:
             restorer.settle(entry)
 
@@ -183,8 +187,8 @@ class Canary:
         """The canary and its backups. Whatever has got its VMID since stays."""
         if (record := own_guests.CANARY.find(self.machine)) is None:
             return
-        nodes = {row["node"]: row["status"] for row in self.api.get("/nodes")}
-        online = [name for name, status in nodes.items() if status != "offline"]
+        view = ClusterView(self.api)
+        online = view.online_nodes
         self._await_tasks(record.vmid, online)
         self._release(record)
         if self.exists:
@@ -194,9 +198,8 @@ class Canary:
                 self.api.put(f"{self.path}/config", delete="lock", skiplock=True)
             self.stop()
             self.api.delete(self.path)
-        storages = {row["storage"] for row in self.api.get("/storage")} if record.backups else set()
         try:
-            for node, storage in (one for one in record.backups if one[0] in nodes and one[1] in storages):
+            for node, storage in (one for one in record.backups if one[0] in view.nodes and one[1] in view.storages):
                 _require_online(node, online, "The backup of the canary")
                 self._remove_backups(node, storage, record)
         except ProxmoxError as error:
@@ -212,16 +215,13 @@ class Canary:
     def _await_tasks(self, vmid: int, nodes: list[str]) -> None:
         """Those of a killed run, or of HA. Consoles stay open."""
         for node in nodes:
-            for row in self.api.get(f"/nodes/{node}/tasks", vmid=vmid, source="active"):
-                if not row.get("endtime") and not re.search("vnc|spice|term", row["type"]):
-                    with contextlib.suppress(TaskError):
-                        self.api.client.task(row["upid"], self.api.patience)
+            await_tasks(self.api, ClusterView(self.api).list_working_tasks(node, vmid=vmid))
 
     def _release(self, record: Record) -> None:
         """Until the manager has dropped it, HA would start it again."""
         sid = f"vm:{record.vmid}"
-        rows = [row for row in self.api.get("/cluster/ha/resources") if row["sid"] == sid]
-        if any(row.get("comment", "").strip() == record.mark or self.exists for row in rows):
+        resource = ClusterView(self.api).ha_resources.get(sid)
+        if resource and (get_text(resource, "comment").strip() == record.mark or self.exists):
             self.api.delete(f"/cluster/ha/resources/{sid}")
         if self.exists:
             Deadline(self.api.patience).until(

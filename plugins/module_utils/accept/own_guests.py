@@ -9,10 +9,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ..api.connection import Api
+from ..guests.guest import Guest
 from ..node.machine import Machine
 from ..node.stored import Stored
-from ..resources.guests import located
 from ..restores.journal import Journal
+from ..view.cluster import ClusterView
 from .units import PREFIX
 
 PATH = f"/etc/pve/priv/{PREFIX}.json"
@@ -48,10 +49,10 @@ def node_of(machine: Machine, record: Record) -> str | None:
     return None
 
 
-def others(api: Api, machine: Machine) -> list[located.Row]:
+def others(api: Api, machine: Machine) -> list[Guest]:
     """The guests of the users, without templates."""
     own = _vmids(machine)
-    return [row for vmid, row in located.guests(api).items() if int(vmid) not in own and not row.get("template")]
+    return [guest for guest in ClusterView(api).guests.values() if int(guest.vmid) not in own and not guest.is_template]
 
 
 def _vmids(machine: Machine) -> set[int]:

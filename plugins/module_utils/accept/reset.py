@@ -18,7 +18,6 @@ from ..core.errors import InputError, ProxmoxError, Timeout
 from ..core.findings import listed
 from ..core.wait import Deadline
 from ..node.machine import Machine
-from ..resources.guests import located
 from . import own_guests, probes, units
 from .canary import Canary
 
@@ -31,7 +30,7 @@ _SILENCE_SECONDS = 2
 
 def require_spare(api: Api, machine: Machine, node: str) -> None:
     """Stopped guests count, too: HA would move them away from local disks, and onboot would start them."""
-    if found := [located.title(row) for row in own_guests.others(api, machine) if row["node"] == node]:
+    if found := [guest.title for guest in own_guests.others(api, machine) if guest.node == node]:
         raise InputError(f"{node} is not reset, because it has guests: {listed(found)}.")
 
 

@@ -13,7 +13,6 @@ from typing import Any
 
 from ..api.connection import Api
 from ..cluster.membership import corosync_status, read_membership
-from ..guests.config import GuestConfig
 from ..guests.content_types import generic
 from ..guests.guest import Guest
 from ..node import ifupdown
@@ -23,7 +22,7 @@ from ..node.hardware.devices import Devices
 from ..node.interfaces import file
 from ..node.machine import Machine
 from ..resources.backups.saved import is_on
-from ..resources.guests import located
+from ..view.cluster import ClusterView
 from . import bonds, burn_in, nic_speeds, own_guests
 from .tools import TOOLS
 
@@ -120,25 +119,24 @@ def _revision(machine: Machine, disk: Mapping[str, Any]) -> str | None:
 def of_cluster(api: Api, machine: Machine) -> Data:
     local, votes = read_membership(machine), corosync_status(machine)[1]
     entries = local.conf.nodes if local.conf else {}
-    rows = own_guests.others(api, machine)
-    online = {row["node"]: row["status"] != "offline" for row in api.get("/nodes")}
+    view, guests = ClusterView(api, machine), own_guests.others(api, machine)
     return {
         "name": local.name,
-        "nodes": online,
-        "drained": located.drained(api),
+        "nodes": {name: node.is_online for name, node in view.nodes.items()},
+        "drained": {node: view.describe_maintenance(node) for node in view.maintenance},
         "votes": {name: one.votes for name, one in entries.items()},
         "quorum": votes,
         "links": {name: {str(number): to for number, to in one.links.items()} for name, one in entries.items()},
         # a guest that is paused, or whose state is unknown, may be alive
         "guests": [
-            {"node": row["node"], "title": located.title(row), "running": row["status"] != "stopped"}
-            for row in rows
-            if online.get(row["node"])
+            {"node": guest.node, "title": guest.title, "running": guest.status != "stopped"}
+            for guest in guests
+            if view.is_online(guest.node)
         ],
-        "attached": list(_attached(machine, rows)),
+        "attached": list(_attached(view, guests)),
         "zones": list(api.get("/cluster/sdn/zones")) if _has_sdn(machine) else [],
         "vnets": list(api.get("/cluster/sdn/vnets")) if _has_sdn(machine) else [],
-        "storages": [_storage(row) for row in api.get("/storage") if not is_on(row.get("disable"))],
+        "storages": [_storage(one.settings) for one in view.storages.values() if not one.is_disabled],
     }
 
 
@@ -156,9 +154,8 @@ def _storage(row: Mapping[str, Any]) -> Data:
     }
 
 
-def _attached(machine: Machine, rows: list[located.Row]) -> Iterator[Data]:
+def _attached(view: ClusterView, guests: list[Guest]) -> Iterator[Data]:
     """The network devices of the guests, from the files, which also tell for a node that is off."""
-    for row in rows:
-        config = GuestConfig.from_file(machine.read(Guest.from_row(row).config_file) or "")
-        for nic in config.current.nics.values():
-            yield {"node": row["node"], **{key: nic.keys.get(key) for key in ("bridge", "tag", "trunks")}}
+    for guest in guests:
+        for nic in view.read_settings(guest).nics.values():
+            yield {"node": guest.node, **{key: nic.keys.get(key) for key in ("bridge", "tag", "trunks")}}

@@ -162,7 +162,7 @@ class Reader:
 
     @cached_property
     def _resources(self) -> list[capacity.Row]:
-        return capacity.without_stale(self.probe.resources)
+        return capacity.without_stale(list(map(dict, self.probe.view.resources)))
 
     def _members(self) -> Readings:
         members = Members.of(self.cluster)

@@ -16,6 +16,7 @@ from collections.abc import Callable
 from typing import TypeVar
 
 from ..core.errors import TaskError
+from ..core.wait import repeat
 
 _Result = TypeVar("_Result")
 
@@ -47,13 +48,7 @@ _LOGGED_CAUSE = re.compile(r"ERROR: (?:migration aborted \(duration [\d:]+\):|Ba
 
 def repeat_while_locked(run_task: Callable[[], _Result]) -> _Result:
     """Call C(run_task), which starts a task and waits for it, until the task gets the lock or about a minute has passed."""
-    for _attempt in range(_ATTEMPTS - 1):
-        try:
-            return run_task()
-        except TaskError as error:
-            if not was_locked_out(error):
-                raise
-    return run_task()
+    return repeat(run_task, _ATTEMPTS, lambda error: isinstance(error, TaskError) and was_locked_out(error))
 
 
 def was_locked_out(error: TaskError) -> bool:

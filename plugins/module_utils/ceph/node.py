@@ -17,13 +17,14 @@ from typing import Any
 
 from ..api.client import Client
 from ..api.connection import Api
+from ..control.tasks import await_tasks
 from ..core.errors import ConnectionLost, InputError, ProxmoxError, TaskError
 from ..core.wait import Deadline
-from ..lease.away import in_maintenance
 from ..lease.lock import held
 from ..node import commands
 from ..node.files import write
 from ..node.machine import Machine
+from ..view.cluster import ClusterView
 from . import conf
 from .connection import Ceph, CephError
 
@@ -83,7 +84,7 @@ class CephNode:
 
     def away(self, kind: str) -> set[str]:
         """The daemons of this kind on other nodes that are in maintenance."""
-        nodes = set(in_maintenance(Api(self.api), self.machine)) - {self.name}
+        nodes = set(ClusterView(Api(self.api), self.machine).maintenance) - {self.name}
         rows = self.require_ceph().command(f"{kind} metadata") if nodes else []
         return {row["name"] for row in rows if row.get("hostname", row["name"]).partition(".")[0] in nodes}
 
@@ -105,10 +106,8 @@ class CephNode:
     def settle(self, kinds: Iterable[str], ident: str) -> None:
         """Waits for tasks on this daemon that an interrupted run has left running."""
         for kind in kinds:
-            for row in self.api.get(f"/nodes/{self.name}/tasks", source="active", typefilter=kind):
-                if not row.get("endtime") and row["id"] == ident:
-                    with contextlib.suppress(TaskError):
-                        self.api.task(row["upid"], max(1.0, self.deadline.left))
+            tasks = ClusterView(Api(self.api)).list_working_tasks(self.name, typefilter=kind)
+            await_tasks(Api(self.api), [task for task in tasks if task.subject == ident], max(1.0, self.deadline.left))
 
     def task(self, method: str, path: str, **params: Any) -> None:
         """Makes a call that starts a task, and waits for it. After a lost answer, the caller has to read the state again."""

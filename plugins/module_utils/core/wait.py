@@ -10,12 +10,15 @@ import contextlib
 import threading
 import time
 from collections.abc import Callable, Iterator
-from typing import Any
+from typing import Any, TypeVar
 
-from .errors import Timeout
+from .errors import ConnectionLost, ProxmoxError, Timeout
 
 # In the thread of a job, C(baton) is the lock that lets it run (workers.py)
 of_thread = threading.local()
+
+
+_Result = TypeVar("_Result")
 
 
 class Pauses:
@@ -75,3 +78,22 @@ class Deadline:
                 raise Timeout(what, self.seconds, seen)
             with idle():
                 self._sleep(min(interval, max(self.left, 0.01)))
+
+
+def repeat(work: Callable[[], _Result], attempts: int, may_repeat: Callable[[ProxmoxError], bool]) -> _Result:
+    """C(may_repeat) may also wait for the cause of an error to pass."""
+    for _attempt in range(attempts - 1):
+        try:
+            return work()
+        except ProxmoxError as error:
+            if not may_repeat(error):
+                raise
+    return work()
+
+
+def despite_lost_answers(work: Callable[[], _Result]) -> _Result:
+    """C(work) has to read again, or do no harm twice.
+
+    pveproxy may drop a connection at any time. With Debian's own libcrypt-openssl-rsa-perl, it drops three of four writes.
+    """
+    return repeat(work, 30, lambda error: isinstance(error, ConnectionLost))

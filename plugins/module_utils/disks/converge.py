@@ -25,6 +25,7 @@ from ..core.findings import Finding, listed
 from ..core.lost_node import advice
 from ..lease import losses
 from ..node.machine import Machine
+from ..view.cluster import ClusterView
 from . import btrfs, luns, mount_unit, takeover, zpool, zpool_import
 from .file_systems import CONSENTS, DATASTORE_SPEC, STORAGE_SPEC, FileSystem, check, unusable
 from .mount_points import MOUNTS, NODE_MOUNTS
@@ -144,7 +145,9 @@ def _unlisted_pools(
     from . import take_back
 
     settled = {*_names("zfs", _rows(api, "zfs")), *(one.name for one in wanted if one.kind == "zfs")}
-    return take_back.unlisted_pools(disks, api.get("/storage"), node, settled, named)
+    return take_back.unlisted_pools(
+        disks, [one.settings for one in ClusterView(api).storages.values()], node, settled, named
+    )
 
 
 def create(api: Api, disks: Disks, missing: Sequence[FileSystem]) -> None:
@@ -181,7 +184,11 @@ def create(api: Api, disks: Disks, missing: Sequence[FileSystem]) -> None:
 def storages(api: Api | None, wanted: Sequence[FileSystem]) -> Storages:
     """Those of the cluster that have the name of an item. A backup server has none."""
     names = {one.name for one in wanted if one.mounts == NODE_MOUNTS}
-    return {row["storage"]: row for row in (api.get("/storage") if api and names else ()) if row["storage"] in names}
+    return (
+        {name: one.settings for name, one in ClusterView(api).storages.items() if name in names}
+        if api and names
+        else {}
+    )
 
 
 def _other_type(wanted: Sequence[FileSystem], known: Storages) -> Iterator[Finding]:

@@ -14,6 +14,7 @@ from ..api.connection import Api
 from ..ceph.osd.disks import Disk, Disks
 from ..core.errors import ApiError
 from ..core.findings import Finding
+from ..view.cluster import ClusterView
 from .file_systems import FileSystem
 
 HINT = "Only one host can use a disk. For a LUN that nodes share, see SAN in the README of the role pve_storage"
@@ -46,7 +47,7 @@ def taken(api: Api, disks: Disks, one: FileSystem, storage: Mapping[str, Any]) -
     suspects = [disk for disk in disks.all.values() if one.on(disk) and shareable([disk.facts])]
     if not suspects:
         return
-    nodes = str(storage["nodes"]).split(",") if storage.get("nodes") else [row["node"] for row in api.get("/nodes")]
+    nodes = str(storage["nodes"]).split(",") if storage.get("nodes") else list(ClusterView(api).nodes)
     own = _identities(api, api.client.node)
     for node in sorted(set(nodes) - {api.client.node}):
         for disk in suspects:

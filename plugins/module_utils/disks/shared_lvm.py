@@ -28,6 +28,7 @@ from ..node.commands import Command
 from ..node.hardware import san
 from ..node.hardware.devices import Devices
 from ..node.machine import Machine
+from ..view.cluster import ClusterView
 
 if TYPE_CHECKING:
     from ..core.options import Options
@@ -101,7 +102,7 @@ class Survey:
 
     def __init__(self, api: Api | None, machine: Machine, devices: Devices, *, early: bool) -> None:
         self.api, self.machine, self.devices, self.early = api, machine, devices, early
-        self.storages: dict[str, Row] = {row["storage"]: row for row in (api.get("/storage") if api else ())}
+        self.storages = {name: one.settings for name, one in ClusterView(api).storages.items()} if api else {}
 
     def plan(self, wanted: Sequence[Group]) -> tuple[list[Work], list[Finding]]:
         """The work and the warnings. Raises C(Refused)."""
@@ -156,7 +157,7 @@ class Survey:
         """The storage finds its volume group by name, on each node."""
         if self.api is None:
             return []
-        nodes = sorted(row["node"] for row in self.api.get("/nodes") if row.get("status") == "online")
+        nodes = ClusterView(self.api).online_nodes
         groups = {node: self.api.get(f"/nodes/{node}/disks/lvm")["children"] for node in nodes}
         return [node for node, rows in groups.items() if any(row["name"] == vgname for row in rows)]
 

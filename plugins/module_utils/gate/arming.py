@@ -17,9 +17,9 @@ from ..api.connection import Api
 from ..core.errors import ApiError, CliError, ConnectionLost, ProxmoxError, Timeout
 from ..core.findings import listed
 from ..core.wait import Deadline
-from ..lease.away import by_ha
 from ..lease.identity import Run
 from ..lease.record import Disarmed, Record
+from ..view.cluster import ClusterView
 
 _SERVICES = ("pve-ha-lrm", "pve-ha-crm")
 # HA would not start such a guest elsewhere, or has fenced its node before
@@ -81,7 +81,7 @@ class Arming:
             self.api.post("/cluster/ha/status/arm-ha")
         # a guest stays frozen while its LRM is stopped or in maintenance
         started = {node for node, service in done.services if service == _SERVICES[0]}
-        working = reached - (self._without_lrm() - started) - by_ha(self.api)
+        working = reached - (self._without_lrm() - started) - set(ClusterView(self.api).list_drained_by_ha())
 
         def armed() -> tuple[bool, str]:
             rows = self._rows()
@@ -89,7 +89,7 @@ class Arming:
             return not frozen and not _state(rows).startswith("disarm"), f"{_state(rows)}; frozen: {', '.join(frozen)}"
 
         deadline.until("HA to be armed", armed, interval=1)
-        members = {row["node"] for row in self.api.get("/nodes")}
+        members = set(ClusterView(self.api).nodes)
         left = [[node, service] for node, service in done.services if node in members - reached]
         self._note(Disarmed(left, arming=True) if left else None)
 
@@ -147,12 +147,10 @@ class Arming:
         """An older or stopped LRM would never follow it, and a guest that awaits its recovery defers it without end."""
         if self._without_lrm() & set(self._online()) or any(row.get("state") == "recovery" for row in self._rows()):
             return False
-        releases = (str(self.api.get(f"/nodes/{node}/version")["release"]) for node in self._online())
-        return all(tuple(map(int, release.split(".")[:2])) >= (9, 2) for release in releases)
+        return all(ClusterView(self.api).read_version(node) >= (9, 2) for node in self._online())
 
     def _online(self) -> list[str]:
-        rows = self.api.get("/cluster/status")
-        return sorted(str(row["name"]) for row in rows if row["type"] == "node" and row.get("online"))
+        return sorted(ClusterView(self.api).addresses)
 
     def _runs(self, node: str, service: str) -> bool:
         """One that is still stopping has its watchdog open."""

@@ -13,16 +13,16 @@ from ..api.connection import Api
 from ..cluster.corosync import parse_qdevice_states
 from ..cluster.membership import MAYBE_CUT_OFF, corosync_status, read_membership
 from ..core.errors import Timeout
-from ..core.findings import Finding
+from ..core.findings import Finding, listed
 from ..core.options import Options
 from ..core.wait import Deadline
+from ..lease.losses import describe_risk
 from ..lease.record import Disruption
 from ..node.commands import QUORUMTOOL
 from ..node.machine import Machine
+from ..view.cluster import ClusterView
+from ..view.ha import HaService
 from .links import links
-
-# They harm nobody if they end
-_CONSOLES = {"vncproxy", "vncshell", "termproxy", "spiceproxy", "spiceshell", "aptupdate"}
 
 
 def patiently(module: Options, wait: Callable[[Deadline], None]) -> None:
@@ -39,13 +39,22 @@ def until_idle(api: Api, node: str, deadline: Deadline) -> None:
     """Backups, migrations and other tasks on the node."""
 
     def running() -> tuple[bool, str]:
-        rows = api.client.get(f"/nodes/{node}/tasks", source="active")
-        # a task stays in this list for a moment after its end
-        rows = [row for row in rows if row["type"] not in _CONSOLES and not row.get("endtime")]
-        names = [f"{row['type']} {row.get('id') or ''}".strip() for row in rows]
-        return not rows, ", ".join(names)
+        # an update of the package lists harms nobody if it ends
+        tasks = [task for task in ClusterView(api).list_working_tasks(node) if task.type != "aptupdate"]
+        return not tasks, listed(tasks)
 
     deadline.until(f"the tasks on {node} to end", running, interval=2)
+
+
+def check_held_guests(view: ClusterView) -> Iterator[Finding]:
+    """HA moves the guests of a node that shuts down with the policy migrate, and of one that does not come back in time."""
+    own = view.machine.hostname
+    for vmid in view.losses.guests:
+        for node in view.list_held_nodes(vmid):
+            for sid in (f"vm:{vmid}", f"ct:{vmid}"):
+                service = view.ha_status.services.get(sid, HaService())
+                if (service.node, service.state) == (own, "started") and node != own and view.is_online(node):
+                    yield describe_risk(sid, node).inside(f"reboot of {own}")
 
 
 def advise_without_quorum(hint: str) -> str:

@@ -24,12 +24,12 @@ from ..core.errors import InputError, Timeout
 from ..core.findings import Finding, listed
 from ..core.options import Options
 from ..core.wait import Deadline
-from ..lease import held_guests, lock
-from ..lease.away import in_maintenance
+from ..lease import lock
 from ..lease.identity import Run
 from ..lease.record import Disruption, Record, State
 from ..node import ceph_record
 from ..node.machine import Machine, require_root
+from ..view.cluster import ClusterView
 from . import checks, steps
 from .arming import Arming
 from .links import links
@@ -166,7 +166,7 @@ class Gate:
             return
         kind, accept = self.params["step"], self.params["accept"]
         judge(self.module, self._quorate())
-        away = {node: why for node, why in in_maintenance(self.api, self.machine).items() if node != self.node}
+        away = {node: why for node, why in ClusterView(self.api, self.machine).maintenance.items() if node != self.node}
         # A cluster of two has to be able to change its network and to reboot, unless HA would then fence the other node
         strict = kind == "reboot" and self.arming.fences()
 
@@ -177,7 +177,7 @@ class Gate:
         votes()
         if kind == "reboot":
             ceph_record.require_finished(self.machine)
-            judge(self.module, held_guests.check_reboot(self.api, self.machine))
+            judge(self.module, checks.check_held_guests(ClusterView(self.api, self.machine)))
             checks.patiently(self.module, lambda deadline: checks.until_idle(self.api, self.node, deadline))
         if self.ceph:
             daemons = Daemons(self.ceph, self.node, self.module.warn)

@@ -15,8 +15,8 @@ from collections.abc import Collection, Iterator
 from ..api.connection import Api
 from ..core.errors import ApiError, ConnectionLost
 from ..core.findings import Finding, listed
-from ..lease.away import by_ha
 from ..lease.record import Record
+from ..view.cluster import ClusterView
 
 _LRM, _CRM = "pve-ha-lrm", "pve-ha-crm"
 _DOWN = {"failed": "has failed", "inactive": "is stopped"}
@@ -30,14 +30,14 @@ class HaServices:
 
     def check_drain(self) -> Iterator[Finding]:
         """A node that is in maintenance already needs no request."""
-        if not self._uses_ha() or self._node in by_ha(self._api):
+        if not ClusterView(self._api).ha_resources or self._node in ClusterView(self._api).list_drained_by_ha():
             return
         # a real run has started those that an interrupted run has stopped
         pending = self._record.read().ha is not None
         if state := self._read(self._node, _LRM):
             problem = f"{_LRM} {_DOWN[state]} on {self._node}, so the node cannot enter HA's maintenance mode"
             yield Finding("", problem, _advise(_LRM), pending=pending)
-        online = self._list_online()
+        online = sorted(ClusterView(self._api).addresses)
         if online and all(self._read(node, _CRM) for node in online):
             problem = f"there is no HA manager, because {_CRM} runs on none of {listed(online)}"
             yield Finding("", problem, _advise(_CRM), pending=pending)
@@ -47,7 +47,7 @@ class HaServices:
         if not targets:
             return
         pending = self._record.read().ha is not None
-        for node in self._list_online():
+        for node in sorted(ClusterView(self._api).addresses):
             is_candidate = node != self._node and (node in targets or None in targets)
             if is_candidate and (state := self._read(node, _LRM)):
                 problem = f"{_LRM} {_DOWN[state]} on {node}, so HA cannot start the guests that it moves there"
@@ -55,16 +55,13 @@ class HaServices:
 
     def check_return(self) -> Iterator[Finding]:
         """After a boot, an LRM that is stopped may be about to start."""
-        if self._uses_ha() and self._node in by_ha(self._api) and self._read(self._node, _LRM) == "failed":
+        if (
+            ClusterView(self._api).ha_resources
+            and self._node in ClusterView(self._api).list_drained_by_ha()
+            and self._read(self._node, _LRM) == "failed"
+        ):
             problem = f"{_LRM} has failed on {self._node}, so the node cannot leave HA's maintenance mode"
             yield Finding("", problem, _advise(_LRM))
-
-    def _uses_ha(self) -> bool:
-        return bool(self._api.get("/cluster/ha/resources"))
-
-    def _list_online(self) -> list[str]:
-        rows = self._api.get("/cluster/status")
-        return sorted(str(row["name"]) for row in rows if row["type"] == "node" and row.get("online"))
 
     def _read(self, node: str, service: str) -> str | None:
         """Return the state of a service that is down (PVE/API2/Services.pm)."""

@@ -22,7 +22,7 @@ from ..resources.guests.common import ManagedGuest
 from ..resources.guests.planning.merge import MergeRules
 from ..resources.guests.planning.planner import GuestPlanner
 from ..resources.guests.planning.settle import settle_items
-from ..resources.guests.reading.cluster import read_cluster
+from ..view.cluster import ClusterView
 from . import additions, confidential
 from .resources import adoptable
 
@@ -108,7 +108,7 @@ def _settle(
 ) -> tuple[Planner, Sequence[Wanted]]:
     if not isinstance(resource, ManagedGuest):
         return Planner(resource, state, lambda: api.client.version), resource.settle(api, items)
-    view = read_cluster(api)
+    view = ClusterView(api)
     planner = GuestPlanner(resource, state, lambda: api.client.version, MergeRules(view=view))
     return planner, list(settle_items(resource, items, present, view).items.values())
 
@@ -116,7 +116,7 @@ def _settle(
 def _new(api: Api, resource: Resource, listed: set[str]) -> Iterator[Difference]:
     nodes = {}
     if isinstance(resource, ManagedGuest):
-        nodes = {str(row["vmid"]): row["node"] for row in api.get("/cluster/resources", type="vm")}
+        nodes = {vmid: guest.node for vmid, guest in ClusterView(api).guests.items()}
     for key, item, notes in adoptable(api, resource, listed):
         new = Difference(_variable(resource), key, "new", found=item, left_out=notes)
         if item and isinstance(resource, ManagedGuest):

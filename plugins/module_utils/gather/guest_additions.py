@@ -13,7 +13,6 @@ from dataclasses import dataclass
 
 from ..api.connection import Api
 from ..core.changes import Present, Wanted
-from ..core.errors import ApiError
 from ..core.findings import Invalid
 from ..core.resource import Item
 from ..guests.options import parse_options
@@ -22,9 +21,9 @@ from ..resources.guests.options.definition import is_copy
 from ..resources.guests.options.notes import mark_unfinished
 from ..resources.guests.options.tags import select_own_tags
 from ..resources.guests.planning.merge import MergeRules, merge_item
-from ..resources.guests.reading.cluster import read_cluster
 from ..resources.guests.records import Records
 from ..resources.guests.slots import given, is_rounded, number_of_bytes
+from ..view.cluster import ClusterView
 
 Keys = tuple[str, ...]
 
@@ -90,7 +89,7 @@ class GuestComparison:
             inherited.pop(self.guest.kind.name_setting, None)
         try:
             prepared = merge_item(
-                self.guest, values, deepcopy(inherited) or None, MergeRules(view=read_cluster(self.api))
+                self.guest, values, deepcopy(inherited) or None, MergeRules(view=ClusterView(self.api))
             )
         except Invalid:
             # the item only describes a guest that exists
@@ -142,12 +141,8 @@ class GuestComparison:
         return new is not None and not is_rounded(old, str(new))
 
     def _read_size(self, volume: str) -> str | None:
-        storage = volume.partition(":")[0]
-        try:
-            size = self.api.get(f"/nodes/{self.present.raw['location']}/storage/{storage}/content/{volume}").get("size")
-        except ApiError:
-            return None
-        return f"{int(size) // 1024}K" if size else None
+        stored = ClusterView(self.api).find_volume(self.present.raw["location"], volume)
+        return f"{stored.size // 1024}K" if stored and stored.size else None
 
     def _is_filled_in(self, place: str, new: object, old: object, expected: Item) -> bool:
         if place == self.guest.kind.name_setting:

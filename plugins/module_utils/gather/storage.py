@@ -28,6 +28,7 @@ from ..node.hardware import san, sysfs
 from ..node.hardware.devices import Devices
 from ..node.hardware.disks import is_on_san
 from ..node.machine import Machine
+from ..view.cluster import ClusterView
 from .resources import Found
 
 Item = dict[str, object]
@@ -42,7 +43,7 @@ class _Node:
 
     def __init__(self, api: Api, disks: Disks) -> None:
         self.api, self.disks = api, disks
-        self.storages: dict[str, Row] = {row["storage"]: row for row in api.get("/storage")}
+        self.storages: dict[str, Row] = {name: one.settings for name, one in ClusterView(api).storages.items()}
         self.notes: list[str] = []
 
     def candidates(self) -> Iterator[tuple[str, Callable[[], Item]]]:

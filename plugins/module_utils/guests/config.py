@@ -14,6 +14,7 @@ from functools import cached_property
 from ..core.parsers import MIB
 from . import devices
 from .devices import Disk, Nic, Passthrough
+from .startup import Startup
 from .values import get_switch, get_text, split_keys
 
 DEFAULT_MEMORY = 512
@@ -51,6 +52,14 @@ class Section:
         if current.isdecimal():
             return int(current) * MIB
         return DEFAULT_MEMORY * MIB
+
+    @property
+    def startup(self) -> Startup:
+        return Startup.read(self.settings.get("startup"))
+
+    @property
+    def lock(self) -> str:
+        return self.settings.get("lock", "")
 
     @cached_property
     def disks(self) -> dict[str, Disk]:

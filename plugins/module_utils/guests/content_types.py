@@ -23,6 +23,5 @@ def generic(content: object) -> set[str]:
     return {GENERIC.get(str(one), str(one)) for one in read_list(content or "")}
 
 
-def of_guests(kind: str) -> str:
-    """Return the content type for the volumes of V(qemu) or V(lxc) guests."""
-    return "rootdir" if kind == "lxc" else "images"
+def is_for_guests(content: object) -> bool:
+    return not generic(content).isdisjoint(("images", "rootdir"))

@@ -10,8 +10,6 @@ from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from ..api.connection import Api
-from ..core.errors import ApiError
 from ..core.kinds import split_list
 from . import content_types, storage_types
 from .guest import GuestKind
@@ -33,8 +31,21 @@ class Storage:
         return bool(self.settings)
 
     @property
+    def type(self) -> str:
+        return get_text(self.settings, "type")
+
+    @property
     def title(self) -> str:
-        return f"{self.name} ({self.settings['type']})"
+        return f"{self.name} ({self.type})"
+
+    @property
+    def content(self) -> list[str]:
+        return split_list(get_text(self.settings, "content"))
+
+    @property
+    def nodes(self) -> list[str]:
+        """Those that it is limited to, if any."""
+        return split_list(self.settings.get("nodes") or "")
 
     @property
     def is_shared(self) -> bool:
@@ -90,7 +101,7 @@ class Storage:
         return content_types.takes(self.settings.get("content"), kind.content)
 
     def is_defined_for(self, node: str) -> bool:
-        return node in split_list(self.settings.get("nodes") or node)
+        return node in self.nodes or not self.nodes
 
     def is_enabled_on(self, node: str) -> bool:
         return self.is_defined_for(node) and not self.is_disabled
@@ -171,43 +182,18 @@ def _identify(storage: NodeStorage) -> tuple[str, str]:
 
 @dataclass(frozen=True)
 class StoredVolume:
-    """A volume as its storage describes it. Sizes are in bytes, and 0 if they are unknown."""
+    """A volume as its storage describes it. Sizes are in bytes, and 0 if they are unknown. C(details): its whole row."""
 
     id: str
     vmid: str = ""
     size: int = 0
     used: int = 0
     path: str = ""
+    content: str = ""
+    details: Mapping[str, object] = field(default_factory=dict, compare=False)
 
     @classmethod
-    def from_row(cls, volume: str, row: Mapping[str, object]) -> StoredVolume:
+    def from_row(cls, row: Mapping[str, object]) -> StoredVolume:
         size, used = get_number(row, "size") or 0, get_number(row, "used") or 0
-        return cls(volume, get_text(row, "vmid"), size, used, get_text(row, "path"))
-
-
-def read_storages(api: Api) -> dict[str, Storage]:
-    return {row["storage"]: Storage(row["storage"], row) for row in api.get("/storage")}
-
-
-def read_node_storages(api: Api, node: str) -> dict[str, NodeStorage]:
-    """Return the storages that are enabled on a node."""
-    rows = api.get(f"/nodes/{node}/storage", enabled=True)
-    return {row["storage"]: NodeStorage.from_status(node, row) for row in rows}
-
-
-def read_guest_storages(api: Api, node: str) -> dict[str, NodeStorage]:
-    """Return those that can hold volumes. Proxmox then leaves out a CephFS, which hangs while its Ceph is down."""
-    # newer releases have further types, which older ones would refuse
-    in_use = {name for row in api.get("/storage") for name in split_list(row.get("content") or "")}
-    kinds = {name for name in in_use if {"images", "rootdir"} & content_types.generic(name)}
-    rows = api.get(f"/nodes/{node}/storage", enabled=True, content=",".join(sorted(kinds)) or "images")
-    return {row["storage"]: NodeStorage.from_status(node, row) for row in rows}
-
-
-def is_inactive(api: Api, node: str, storage: str) -> bool:
-    """Ask the node. Without an answer, the storage counts as active, and its use shows the error."""
-    try:
-        status = api.get(f"/nodes/{node}/storage/{storage}/status")
-    except ApiError:
-        return False
-    return get_switch(status, "active") is False
+        volume, vmid = get_text(row, "volid"), get_text(row, "vmid")
+        return cls(volume, vmid, size, used, get_text(row, "path"), get_text(row, "content"), row)

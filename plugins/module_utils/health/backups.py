@@ -8,10 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from typing import Any
 
 from ..api.client import Client
+from ..api.connection import Api
 from ..core import units
 from ..core.errors import ProxmoxError
+from ..view.cluster import ClusterView
 from . import capacity
 from .capacity import Row
 
@@ -41,7 +44,7 @@ def read(client: Client, rows: Sequence[Row]) -> Backups:
     for first, *_others in capacity.grouped(row for row in places(rows) if row["status"] == "available"):
         name, node = first["storage"], first["node"]
         try:
-            volumes = client.get(f"/nodes/{node}/storage/{name}/content", content="backup")
+            volumes: list[Any] = [one.details for one in ClusterView(Api(client)).list_volumes(node, name, "backup")]
         except ProxmoxError as error:
             found.errors.append(f"{name} on {node}: {error}")
             continue

@@ -10,13 +10,15 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ..api.client import Client
+from ..api.connection import Api
+from ..view.cluster import ClusterView
 
 Row = dict[str, Any]
 FULL_PERCENT = 85
 
 
 def resources(client: Client) -> list[Row]:
-    return without_stale(client.get("/cluster/resources"))
+    return without_stale(list(map(dict, ClusterView(Api(client)).resources)))
 
 
 def without_stale(rows: list[Row]) -> list[Row]:

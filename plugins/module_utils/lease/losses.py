@@ -15,6 +15,8 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from ..core.errors import ProxmoxError
+from ..core.findings import Finding
+from ..core.lost_node import advice
 from ..node.machine import Machine
 from ..node.stored import Stored
 
@@ -105,3 +107,11 @@ def mark_paused(machine: Machine, jobs: Iterable[ReplicationInfo]) -> None:
         with contextlib.suppress(ProxmoxError):
             if job["error"] and f"/cluster/replication/{job['id']}" in read(machine).list_held_paths():
                 job["paused"] = True
+
+
+def advise_finishing(node: str) -> str:
+    return f"Finish the recovery first. {advice(node)}"
+
+
+def describe_risk(sid: str, node: str) -> Finding:
+    return Finding("", f"HA could then move {sid} to {node}, whose volumes of it may be newer", advise_finishing(node))

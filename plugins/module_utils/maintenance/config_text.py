@@ -9,7 +9,11 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Mapping
 
+from ..core.errors import ProxmoxError, writing
 from ..guests.config import GuestConfig, Section
+from ..guests.guest import Guest
+from ..node.files import write
+from ..node.machine import Machine
 
 # Those that the HA manager removes after a fencing (PVE/HA/Manager.pm), and two of a container's disk tasks
 _STALE_LOCKS = (
@@ -79,3 +83,20 @@ def _with_volume(setting: str, old: str, new: str, size: str) -> str:
     """The format follows from the new name."""
     words = [word for word in setting.replace(old, new, 1).split(",") if not word.startswith(("size=", "format="))]
     return ",".join([*words, *([f"size={size}"] if size else [])])
+
+
+def rewrite_config(machine: Machine, guest: Guest, edits: Mapping[str, str | None]) -> None:
+    """For a guest whose node was lost. Its stale lock is removed, too."""
+    if (before := machine.read(guest.config_file)) is None:
+        raise ProxmoxError(f"it has left {guest.node} meanwhile. Run again")
+    text = without_stale_lock(before)
+    if edits:
+        text = edit(text, edits)
+    if text != before:
+        write(machine.path(guest.config_file), text)
+
+
+def move_config(machine: Machine, guest: Guest, node: str) -> None:
+    """As the HA manager does it: the file's place says which node has the guest."""
+    with writing(guest.config_file):
+        machine.path(guest.config_file).rename(machine.path(guest.on(node).config_file))

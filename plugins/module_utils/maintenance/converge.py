@@ -23,14 +23,15 @@ from ..gate import checks
 from ..gate import steps as open_steps
 from ..gate.arming import Arming
 from ..gate.ha_services import HaServices
-from ..lease import away, lock
+from ..lease import lock
 from ..lease.identity import Run
 from ..lease.record import Maintenance, Record, moment
 from ..node.machine import Machine
 from ..resources.guests import convoy
+from ..view.cluster import ClusterView
 from .drain import Drain, Return, Undone
 from .guests import GuestChange
-from .ha import Ha
+from .ha import HaMaintenance
 
 ARGUMENTS: dict[str, Any] = {
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
@@ -66,12 +67,12 @@ def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict
 
 def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> dict[str, Any]:
     params, machine, node = module.params, record.machine, record.machine.hostname
-    others = {name: why for name, why in away.in_maintenance(api, machine).items() if name != node}
+    others = {name: why for name, why in ClusterView(api, machine).maintenance.items() if name != node}
     services = HaServices(api, record)
     judge(module, services.check_drain())
-    checks.patiently(module, Ha(api, machine.cli, node).until_calm)
+    checks.patiently(module, HaMaintenance(api, machine.cli, node).until_calm)
     drain = Drain(
-        api, machine, params["guests"], others, retry_jobs=not module.check_mode, convoy=convoy.Convoy(api, params)
+        api, machine, params["guests"], others, retry_jobs=not module.check_mode, convoy=convoy.Convoy(params)
     )
     hint = "remove their HA resources first" if drain.ha else "set quorum: false (pve_upgrade_quorum)"
     hint = f"Bring the other nodes back. If there are only two, {hint}"
@@ -115,7 +116,7 @@ def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
         stays = noted.found if noted else _set_by_hand(api, node, daemons)
         for name in stays:
             module.warn(f"{node} keeps {_SETTINGS[name]}. End it with node_maintenance and state: absent.")
-    back = Return(api, machine, ha="ha" not in stays, convoy=convoy.Convoy(api, params))
+    back = Return(api, machine, ha="ha" not in stays, convoy=convoy.Convoy(params))
     if back.ha:
         judge(module, HaServices(api, record).check_return())
     release = daemons is not None and daemons.flagged and "noout" not in stays
@@ -138,8 +139,8 @@ def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
 
 def _set_by_hand(api: Api, node: str, daemons: Daemons | None) -> list[str]:
     """For a node that is not in the record. Tags show the work of a release that kept no record."""
-    found = {"ha": node in away.by_ha(api), "noout": daemons is not None and daemons.flagged}
-    return [] if node in away.by_tags(api) else [name for name, is_set in found.items() if is_set]
+    found = {"ha": node in ClusterView(api).list_drained_by_ha(), "noout": daemons is not None and daemons.flagged}
+    return [] if node in ClusterView(api).list_drained_by_tags() else [name for name, is_set in found.items() if is_set]
 
 
 def _note(record: Record, maintenance: Maintenance | None) -> None:
@@ -158,7 +159,7 @@ def _result(changed: bool, steps: Sequence[GuestChange], kept: Sequence[int], *,
         "kept": list(kept),
         "active": active,
         "diff": {
-            "before": {step.guest.title: step.guest.row["node"] for step in steps},
+            "before": {step.guest.title: step.guest.node for step in steps},
             "after": {step.guest.title: step.target or step.action for step in steps},
         },
     }

@@ -6,19 +6,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from dataclasses import replace
-from typing import Any
+from math import inf
 
 from ..core.findings import Finding, listed
 from ..guests import identity
-from ..guests.guest import KINDS
-from ..resources import versions
-from ..resources.guests.actions import Named
-from ..resources.guests.migration import Cluster
-from .guests import INTERRUPT, KEEP, GuestChange, Guests
-from .ha import Ha, sid_of
-from .ha_forecast import Choice
+from ..guests.guest import CONTAINER, VM, Guest
+from ..resources.guests.actions import about
+from ..resources.guests.migration_plan import Migration, choose_migration, list_refusals
+from ..resources.replication.readiness import Readiness
+from ..view.fit import Obstacle
+from .guests import INTERRUPT, KEEP, MIGRATE, GuestChange, Guests
+from .ha_forecast import Choice, Forecast
 
 _ALLOW = "Allow its interruption with the option guests, or pve_upgrade_guests in the inventory"
 _CONFINE = "Add an HA rule that keeps it on suitable nodes"
@@ -27,120 +27,128 @@ _CONFINE = "Add an HA rule that keeps it on suitable nodes"
 class Departures:
     """C(closed): nodes that take no guests. C(kept): the VMIDs of the guests that stay."""
 
-    def __init__(self, guests: Guests, manager: Ha, cluster: Cluster, closed: Collection[str]) -> None:
-        self._guests, self._manager, self._cluster = guests, manager, cluster
+    def __init__(self, guests: Guests, jobs: Readiness, closed: Collection[str]) -> None:
+        self._guests, self._view, self._jobs = guests, guests.view, jobs
         self.steps: list[GuestChange] = []
         self.kept: list[int] = []
         self.findings: list[Finding] = []
-        rows = [row for row in guests.api.get("/cluster/resources", type="node") if row["node"] != guests.node]
-        nodes = {str(row["node"]): int(row["maxmem"]) - int(row["mem"]) for row in rows if row["status"] == "online"}
-        self._free = {node: size for node, size in nodes.items() if node not in closed}
-        running = [self._to(row, "") for row in sorted(guests.running(), key=lambda row: -_need(row))]
+        others = [
+            node for node in self._view.nodes.values() if node.is_online and node.name not in (guests.node, *closed)
+        ]
+        self._free = {node.name: node.free_memory for node in others if node.has_metrics}
+        running = sorted(guests.running(), key=lambda guest: -_need(guest))
         # the HA manager does not look at free memory, so the other guests get what it leaves
-        if managed := {sid_of(one.row): one for one in running if one.managed}:
-            forecast = manager.forecast(nodes)
+        if managed := {guest.sid: guest for guest in running if self._view.read_status(guest).is_managed}:
+            forecast = Forecast(self._view, guests.node)
             for sid, choice in forecast.choices(managed).items():
                 self._place_managed(managed[sid], choice, {sid, *forecast.idle})
-        for guest in (one for one in running if not one.managed):
-            self._place(guest)
-        silent = sorted(str(row["node"]) for row in rows if row["status"] == "unknown")
-        if silent and not all(one.warning for one in self.findings):
-            problem = f"no guest can move to a node with the status unknown: {listed(silent)}"
+        for guest in running:
+            if guest.sid not in managed:
+                self._place(guest)
+        silent = [node.name for node in others if not node.has_metrics]
+        if silent and list_refusals(self.findings):
+            problem = f"pvestatd reports no metrics of {listed(silent)}, so nothing tells whether a guest fits there"
             self.findings.append(Finding("", problem, "Check 'journalctl -u pvestatd' there"))
 
-    def _place(self, guest: Named) -> None:
-        rule = self._guests.rule(guest.row)
+    def _place(self, guest: Guest) -> None:
+        rule = self._guests.rule(guest)
         if rule == KEEP:
-            self.kept.append(guest.vmid)
+            self.kept.append(int(guest.vmid))
             return
-        reasons: list[Finding] = []
+        tried, possible, reasons = [], [], list[Finding]()
         for target in sorted(self._free, key=lambda node: (self._one_way(node), -self._free[node], node)):
-            moved = self._to(guest.row, target)
-            wrong, options = self._ask(moved)
+            tried.append(migration := self._plan(guest, target))
+            wrong = self._list_refusals(migration)
             # copying them to another node and back may take hours, and fill its storage
-            if storages := self._cluster.left_behind(moved):
-                wrong = [_local_disks(guest, storages), *wrong]
-            if not wrong:
-                self.steps.append(GuestChange(moved, "migrate", target, options))
-                self.findings += self._cluster.of_replication(moved)
-                self._free[target] -= _need(guest.row)
-                return
-            reasons = self._cluster.of_recovery(moved) or reasons or wrong
-        if rule == INTERRUPT:
+            if migration.copied_storages:
+                wrong = [*about(guest, [_local_disks(migration)]), *wrong]
+            if wrong:
+                reasons = migration.holds or reasons or wrong
+                continue
+            possible.append(migration)
+            if not migration.obstacles:
+                break
+        if possible:
+            migration = choose_migration(possible)
+            self.steps.append(GuestChange(guest, "migrate", migration.target, migration.move))
+            self.findings += migration.list_doubts()
+            self._free[migration.target] -= _need(guest)
+        elif rule == INTERRUPT:
             self.steps.append(GuestChange(guest, "stop"))
-            for target in self._free:
-                failures = self._cluster.of_replication(self._to(guest.row, target))
-                self.findings += [replace(one, warning=True) for one in failures if not one.warning]
+            for migration in tried:
+                self.findings += [replace(one, warning=True) for one in list_refusals(migration.check_replication())]
         else:
-            self.findings += reasons or [guest.finding("", f"there is no other node for {guest.title}", _ALLOW)]
+            self.findings += reasons or about(guest, [Finding("", f"there is no other node for {guest.title}", _ALLOW)])
 
     def _one_way(self, target: str) -> bool:
         """Whether a guest gets an identity there, with which it can only return after this node is upgraded."""
-        api = self._guests.api
-        return api.client.version < identity.SINCE <= versions.of_node(api, target)
+        return self._view.api.client.version < identity.SINCE <= self._view.read_version(target)
 
-    def _place_managed(self, guest: Named, choice: Choice, harmless: Collection[str]) -> None:
-        if guest.row["type"] == "lxc" and self._guests.rule(guest.row) == KEEP:
+    def _place_managed(self, guest: Guest, choice: Choice, harmless: Collection[str]) -> None:
+        if guest.kind is CONTAINER and self._guests.rule(guest) == KEEP:
             problem = f"{guest.title} has to keep running, but the HA manager would restart it on another node"
-            self.findings.append(guest.finding("", problem, "Allow its interruption, or set its HA state to ignored"))
+            self.findings += about(
+                guest, [Finding("", problem, "Allow its interruption, or set its HA state to ignored")]
+            )
             return
         if not choice.nodes:
             problem = f"there is no other node for {guest.title}"
             if choice.reasons:
                 problem += f": {', and '.join(choice.reasons)}"
             hint = "Change or disable the rule, or stop the guest" if choice.reasons else "Stop the guest"
-            self.findings.append(guest.finding("", problem, hint))
+            self.findings += about(guest, [Finding("", problem, hint)])
             return
+        migrations = [self._plan(guest, node, harmless) for node in choice.nodes]
         # nobody can stop the manager once it has chosen such a node
-        for node in choice.nodes:
-            if held := self._cluster.of_recovery(self._to(guest.row, node)):
-                self.findings += held
-                return
-        wrong = {node: self._ask(self._to(guest.row, node), harmless)[0] for node in choice.nodes}
-        suitable, first = [node for node in choice.nodes if not wrong[node]], choice.nodes[0]
-        if not suitable:
-            self.findings += wrong[first]
+        if holds := next(filter(None, (migration.holds for migration in migrations)), None):
+            self.findings += holds
             return
-        for node in (one for one in choice.nodes if wrong[one]):
-            certain = node == first and self._manager.counts_guests
-            problem = f"the HA manager {'would' if certain else 'may'} choose {node}, but {wrong[node][0].problem}"
-            self.findings.append(replace(wrong[node][0], problem=problem, hint=_CONFINE, warning=not certain))
-        self.findings += self._cluster.of_replication(self._to(guest.row, suitable[0]))
-        self._free[suitable[0]] -= _need(guest.row)
-        self.steps.append(GuestChange(guest, "migrate", first if len(choice.nodes) == 1 else None, managed=True))
+        suitable = [migration for migration in migrations if not self._list_refusals(migration)]
+        if not suitable:
+            self.findings += self._list_refusals(migrations[0])
+            return
+        for migration in migrations:
+            certain = migration is migrations[0] and self._counts_guests()
+            doubts = about(guest, map(Obstacle.as_finding, migration.obstacles))
+            for one in self._list_refusals(migration)[:1] or doubts:
+                problem = f"the HA manager {'would' if certain else 'may'} choose {migration.target}, but {one.problem}"
+                self.findings.append(replace(one, problem=problem, hint=_CONFINE, warning=one.warning or not certain))
+        self.findings += suitable[0].check_replication()
+        if suitable[0].target in self._free:
+            self._free[suitable[0].target] -= _need(guest)
+        self.steps.append(GuestChange(guest, "migrate", choice.nodes[0] if len(choice.nodes) == 1 else None))
 
-    def _ask(self, guest: Named, harmless: Collection[str] = ()) -> tuple[list[Finding], dict[str, Any]]:
-        """The obstacles to a migration, and its options."""
-        target = guest.item["node"]
-        if target not in self._free:
-            return [guest.finding("", f"{target} is in maintenance")], {}
-        if (missing := (_need(guest.row) - self._free[target]) / (1 << 30)) > 0:
-            return [guest.finding("", f"{target} lacks {missing:.1f} GiB of memory for {guest.title}")], {}
+    def _counts_guests(self) -> bool:
+        """Whether HA has the basic scheduler. The others weigh CPU and memory, and cannot be predicted."""
+        return self._view.read_option("crs").get("ha", "basic") == "basic"
+
+    def _list_refusals(self, migration: Migration) -> list[Finding]:
+        guest, target = migration.guest, migration.target
+        if (missing := (_need(guest) - self._free.get(target, inf)) / (1 << 30)) > 0:
+            return about(guest, [Finding("", f"{target} lacks {missing:.1f} GiB of memory for {guest.title}")])
         # the tag of the maintenance is a change, with which the guest gets an identity
-        gets_one = not guest.managed and self._guests.api.client.version >= identity.SINCE
-        if gets_one and (old := self._cluster.too_old(guest)):
-            return old, {}
-        wrong, options = self._cluster.ask(guest, harmless)
-        return [one for one in wrong if not one.warning], options
+        gets_identity = not migration.status.is_managed and self._view.api.client.version >= identity.SINCE
+        return about(guest, migration.check_version() if gets_identity else ()) or list_refusals(migration.findings)
 
-    def _to(self, row: Mapping[str, Any], target: str) -> Named:
-        return self._guests.named(row, target, self._guests.rule(row))
+    def _plan(self, guest: Guest, target: str, harmless: Collection[str] = ()) -> Migration:
+        may_restart = self._guests.rule(guest) != MIGRATE
+        return Migration(self._view, self._jobs, guest, target, may_restart=may_restart, harmless=harmless)
 
 
-def _local_disks(guest: Named, storages: Collection[str]) -> Finding:
+def _local_disks(migration: Migration) -> Finding:
     """Name the unused volumes if they alone tie a guest to its node."""
-    local = {}
-    for slot, disk in sorted(guest.devices.disks_with_unused.items()):
+    guest, storages, local = migration.guest, migration.copied_storages, {}
+    for slot, disk in sorted(migration.config.disks_with_unused.items()):
         if disk.holds_data and disk.storage in storages:
             local[slot] = disk.volume
-    place = f"on the local storage {listed(storages)} of {guest.row['node']}"
-    if not local.keys() <= guest.devices.unused_disks.keys():
-        return guest.finding("", f"the disks of {guest.title} are {place}", _ALLOW)
+    place = f"on the local storage {listed(storages)} of {guest.node}"
+    if not local.keys() <= migration.config.unused_disks.keys():
+        return Finding("", f"the disks of {guest.title} are {place}", _ALLOW)
     problem = f"{guest.title} has unused disks {place}: {listed(list(local.values()))}"
-    command = f"{KINDS[guest.row['type']].tool} set {guest.vmid} --delete {','.join(local)}"
-    return guest.finding("", problem, f"If their data is no longer needed, remove them with '{command}'")
+    command = f"{guest.kind.tool} set {guest.vmid} --delete {','.join(local)}"
+    return Finding("", problem, f"If their data is no longer needed, remove them with '{command}'")
 
 
-def _need(row: Mapping[str, Any]) -> int:
+def _need(guest: Guest) -> int:
     """A VM may use all of its memory at any time, a container mostly does not."""
-    return int(row["maxmem"] if row["type"] == "qemu" else row.get("mem") or 0)
+    return guest.memory if guest.kind is VM else guest.used_memory

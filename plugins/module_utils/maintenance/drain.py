@@ -6,22 +6,23 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Collection, Mapping
 from dataclasses import replace
+from functools import partial
 
 from ..api.connection import Api
-from ..core.errors import ApiError, ProxmoxError, TaskError, Timeout
+from ..control.ha import await_settled
+from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import Finding, listed
-from ..core.wait import Deadline, idle
+from ..core.wait import Deadline
 from ..node.machine import Machine
-from ..resources.guests import located
 from ..resources.guests.convoy import Convoy
-from ..resources.guests.migration import Cluster
 from ..resources.replication import runs
+from ..resources.replication.readiness import Readiness
+from ..view.cluster import ClusterView
 from .departures import Departures
 from .guests import GuestChange, Guests
-from .ha import ROUNDS, Attempts, Ha, sid_of
+from .ha import ROUNDS, Attempts, HaMaintenance
 
 
 class Undone(ProxmoxError):
@@ -45,13 +46,18 @@ class Drain:
         retry_jobs: bool = False,
         convoy: Convoy | None = None,
     ) -> None:
-        self._convoy = convoy or Convoy(api, {})
+        self._convoy, self._view = convoy or Convoy({}), ClusterView(api, machine)
         self._api, self._machine, node = api, machine, machine.hostname
-        self._guests, self._manager = Guests(api, node, rules), Ha(api, machine.cli, node)
-        self.ha = bool(self._manager.resources)
-        by_manager = self._manager.closed() if self.ha else []
-        plan = Departures(self._guests, self._manager, Cluster(api, retry_jobs=retry_jobs), [*closed, *by_manager])
-        self.steps, self.kept, self.findings = plan.steps, plan.kept, [*self._manager.findings(), *plan.findings]
+        self._guests, self._manager = Guests(self._view, node, rules), HaMaintenance(api, machine.cli, node)
+        self.ha = bool(self._view.ha_resources)
+        by_manager = self._view.list_drained_by_ha() if self.ha else []
+        plan = Departures(self._guests, Readiness(api, retry=retry_jobs), [*closed, *by_manager])
+        self.steps, self.kept, self.findings = plan.steps, plan.kept, plan.findings
+        if self.ha and self._view.ha_status.is_disarmed:
+            # it would ignore the request for maintenance
+            self.findings.insert(
+                0, Finding("", "the HA manager is disarmed", "Run 'ha-manager crm-command arm-ha' first")
+            )
         self.active = node in by_manager
         self.changed = bool(self.steps) or (self.ha and not self.active)
 
@@ -81,22 +87,27 @@ class Drain:
     def _empty(self, patience: float, timeout: float) -> list[Finding]:
         if self.ha and not self.active:
             # its migrations would fail on the lock of a running job
-            managed = [step.guest.vmid for step in self.steps if step.managed]
+            managed = [int(step.guest.vmid) for step in self.steps if step.managed]
             runs.await_idle(self._api, self._machine.hostname, managed, timeout)
             self._manager.enable(Deadline(patience))
         own = [step for step in self.steps if not step.managed]
-        self._convoy.each([step for step in own if step.live], lambda step: self._guests.leave(step, timeout))
+        self._convoy.each(
+            self._view, [step for step in own if step.live], lambda step: self._guests.leave(step, timeout)
+        )
         # no guest is interrupted for a drain that the HA manager cannot finish
         rest = [step for step in own if not step.live]
-        self._until_gone([*self.kept, *(step.guest.vmid for step in rest)], timeout)
+        self._until_gone([*self.kept, *(int(step.guest.vmid) for step in rest)], timeout)
         # a guest that ignores its shutdown should not keep the others from leaving
-        rest.sort(key=lambda step: (-step.guest.startup.order, step.action == "stop", -step.guest.vmid))
-        self._convoy.each(rest, lambda step: self._guests.leave(step, timeout))
+        read_config = self._view.read_config
+        rest.sort(
+            key=lambda step: (-read_config(step.guest).startup.order, step.action == "stop", -int(step.guest.vmid))
+        )
+        self._convoy.each(self._view, rest, lambda step: self._guests.leave(step, timeout))
         self._until_gone(self.kept, timeout)
-        if moved := {sid_of(step.guest.row) for step in self.steps if step.managed}:
-            self._manager.until_settled(Deadline(timeout), lambda sid, _service: sid in moved)
+        if moved := {step.guest.sid for step in self.steps if step.managed}:
+            await_settled(self._api, Deadline(timeout), lambda sid, _service: sid in moved)
             self._manager.require_started(moved)
-        places = {int(vmid): row["node"] for vmid, row in located.guests(self._api).items()}
+        places = {vmid: guest.node for vmid, guest in self._view.fresh().guests.items()}
         self.steps = [replace(one, target=places.get(one.guest.vmid)) if one.managed else one for one in self.steps]
         return list(self._manager.forgotten(moved)) if moved else []
 
@@ -110,9 +121,9 @@ class Drain:
 
         def empty() -> tuple[bool, str]:
             nonlocal calm, limit
-            rows = [row for row in self._guests.running() if int(row["vmid"]) not in staying]
+            running = [guest for guest in self._guests.running() if int(guest.vmid) not in staying]
             moving = self._manager.departing(self._manager.status()) if self.ha else {}
-            left = {sid: sid for sid in moving} | {sid_of(row): located.title(row) for row in rows}
+            left = {sid: sid for sid in moving} | {guest.sid: guest.title for guest in running}
             names = listed(sorted(left.values()))
             for sid, attempt in moving.items():
                 attempts.count(sid, attempt, f"migrate {left[sid]}")
@@ -144,15 +155,15 @@ class Return:
     """
 
     def __init__(self, api: Api, machine: Machine, *, ha: bool = True, convoy: Convoy | None = None) -> None:
-        self._convoy = convoy or Convoy(api, {})
-        node = machine.hostname
-        self._guests, self._manager = Guests(api, node, {}), Ha(api, machine.cli, node)
+        self._convoy, self._view, node = convoy or Convoy({}), ClusterView(api, machine), machine.hostname
+        self._guests, self._manager = Guests(self._view, node, {}), HaMaintenance(api, machine.cli, node)
         # the maintenance mode outlasts the last HA resource
-        self._closed = ha and node in self._manager.closed()
-        self.ha = self._closed or (ha and bool(self._manager.resources))
-        self.away = self._manager.away(self._manager.status()) if self.ha else []
+        self._closed = ha and node in self._view.list_drained_by_ha()
+        self.ha = self._closed or (ha and bool(self._view.ha_resources))
+        self.away = self._manager.away(self._view.ha_status) if self.ha else []
         self.steps, self.findings = self._guests.returning()
-        self.findings += self._guests.list_held(self.away)
+        for migration in self._guests.list_away(self.away):
+            self.findings += migration.holds
         self.changed = self._closed or bool(self.steps)
         self.active = self.changed or bool(self.away)
 
@@ -175,32 +186,18 @@ class Return:
         return warnings
 
     def _bring(self, steps: list[GuestChange], timeout: float) -> None:
-        # as at a boot
-        starts = sorted(
-            (one for one in steps if not one.live), key=lambda one: (one.guest.startup.order, one.guest.vmid)
-        )
-
-        def bring(step: GuestChange) -> None:
-            delays = step in starts[:-1] and (step.target or not step.guest.running)
-            try:
-                self._guests.come_back(step, timeout)
-            except (ApiError, TaskError) as error:
-                error.hint = error.hint or self._guests.advise_on_lock(step)
-                raise
-            if delays and step.guest.startup.up:
-                with idle():
-                    time.sleep(step.guest.startup.up)
-
-        self._convoy.each([*starts, *(one for one in steps if one.live)], bring)
+        come_back = partial(self._guests.come_back, seconds=timeout)
+        self._convoy.start(self._view, [step for step in steps if not step.live], come_back)
+        self._convoy.each(self._view, [step for step in steps if step.live], come_back)
 
     def _from_manager(self, timeout: float) -> list[Finding]:
         """The next drain may take away the partner of a guest, so this one has to run again first."""
         manager = self._manager
         left = manager.until_returned(Deadline(timeout))
-        warnings = self._guests.fetch(left, timeout)
-        manager.until_settled(
-            Deadline(timeout), lambda sid, one: sid in self.away or manager.node in (one["node"], one.get("target"))
+        warnings = list(self._guests.fetch(left, timeout))
+        await_settled(
+            manager.api, Deadline(timeout), lambda sid, one: sid in self.away or manager.node in (one.node, one.target)
         )
         manager.require_started(self.away)
         # the manager forgets a guest's home when it orders the return, and does not try a failed one again
-        return warnings + self._guests.stranded([sid for sid in self.away if sid not in left])
+        return [*warnings, *self._guests.stranded([sid for sid in self.away if sid not in left])]

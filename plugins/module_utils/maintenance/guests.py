@@ -9,21 +9,22 @@ The HA manager does both for its own guests, and notes where they come from. The
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any
 
-from ..api.connection import Api
+from ..control import power
 from ..core import wording
 from ..core.changes import refuse
-from ..core.errors import ApiError, InputError, TaskError
+from ..core.errors import ApiError, InputError
 from ..core.findings import Finding
 from ..core.history import recording
-from ..lease.away import HOME_TAG
-from ..resources.guests import located
-from ..resources.guests.actions import Named
-from ..resources.guests.migration import Cluster, Move, finished
-from .ha import sid_of
+from ..guests.guest import HOME_TAG, Guest
+from ..resources.guests.actions import about
+from ..resources.guests.migration_plan import Migration, list_refusals
+from ..resources.guests.move import Move, await_migration
+from ..resources.replication.readiness import Readiness
+from ..view.cluster import ClusterView
 
 MIGRATE, INTERRUPT, KEEP = "migrate", "interrupt", "keep"
 RULES = (MIGRATE, INTERRUPT, KEEP)
@@ -33,161 +34,140 @@ SHUTDOWN = 600
 
 @dataclass(frozen=True)
 class GuestChange:
-    """C(action): migrate, stop or start. C(target): the new node, if it is known. C(managed): the HA manager moves the guest."""
+    """C(action): migrate, stop or start. C(target): the new node, if it is known. Without a C(move), HA migrates the guest."""
 
-    guest: Named
+    guest: Guest
     action: str
     target: str | None = None
-    options: Mapping[str, Any] = field(default_factory=dict)
-    managed: bool = False
+    move: Move | None = None
+
+    @property
+    def managed(self) -> bool:
+        return self.action == "migrate" and self.move is None
 
     @property
     def live(self) -> bool:
-        return self.action == "migrate" and not self.options.get("restart")
+        return self.move.live if self.move else self.managed
 
     def summary(self) -> dict[str, Any]:
-        row = self.guest.row
-        place = {"from": row["node"], "to": self.target} if self.action == "migrate" else {}
-        values = {"vmid": row["vmid"], "name": row.get("name"), "action": self.action, **place}
+        place = {"from": self.guest.node, "to": self.target} if self.action == "migrate" else {}
+        values = {"vmid": int(self.guest.vmid), "name": self.guest.name or None, "action": self.action, **place}
         return wording.guest(values, self.action, place=f"to {self.target}" if place and self.target else "")
 
 
 class Guests:
-    """C(rules): what may happen to guests, by VMID, name, tag or C(*). The first that fits counts."""
+    """C(view): the cluster before the first change. C(rules): what may happen to guests, by VMID, name, tag or C(*).
 
-    def __init__(self, api: Api, node: str, rules: Mapping[str, str]) -> None:
+    The first rule that fits counts.
+    """
+
+    def __init__(self, view: ClusterView, node: str, rules: Mapping[str, str]) -> None:
         if wrong := {str(rule) for rule in rules.values()} - set(RULES):
             raise InputError(f"guests: expected {', '.join(RULES)}, found {', '.join(sorted(wrong))}.")
-        self.api, self.node = api, node
+        self.view, self.api, self.node = view, view.api, node
         self.rules = {str(name): rule for name, rule in rules.items()}
 
-    def rule(self, row: Mapping[str, Any]) -> str:
-        names = {str(row["vmid"]), str(row.get("name")), *tags(row)}
+    def rule(self, guest: Guest) -> str:
+        names = {guest.vmid, guest.name, *guest.tags}
         return next((rule for name, rule in self.rules.items() if name in names), self.rules.get("*", MIGRATE))
 
-    def running(self) -> list[dict[str, Any]]:
+    def running(self) -> list[Guest]:
         """As the node itself says it at this moment."""
-        return [
-            {**row, "node": self.node, "type": kind}
-            for kind in ("qemu", "lxc")
-            for row in self.api.client.get(f"/nodes/{self.node}/{kind}")
-            if row["status"] == "running"
-        ]
+        return [guest for guest in self.view.fresh().list_guests_on(self.node) if guest.status == "running"]
 
     # -- before the maintenance
-
-    def named(self, row: Mapping[str, Any], target: str, rule: str) -> Named:
-        item = {"vmid": row["vmid"], "node": target, "storage": None, "restart": rule != MIGRATE}
-        return Named(self.api, item, row)
 
     def leave(self, step: GuestChange, seconds: float) -> None:
         """First the tag, so that the next run knows where the guest belongs, whatever happens to this one."""
         guest = step.guest
         # one that is here for the maintenance of another node still belongs there
-        if not (step.target and any(tag.startswith(HOME_TAG) for tag in tags(guest.row))):
-            self._tag(guest, [*tags(guest.row), HOME_TAG + self.node])
-        if step.target:
+        if not (step.move and any(tag.startswith(HOME_TAG) for tag in guest.tags)):
+            self._tag(guest, [*guest.tags, HOME_TAG + self.node])
+        if step.move:
             with recording.making_entry(step.summary()):
-                Move(guest, step.options).carry_out(self.api, seconds)
+                step.move.carry_out(self.api, seconds)
         else:
-            limit = guest.startup.down or min(round(seconds), SHUTDOWN)
-            self.api.post_within(limit + 10, f"{guest.path}/status/shutdown", timeout=limit)
+            power.shut_down(self.api, guest, self.view.read_config(guest).startup.down or min(round(seconds), SHUTDOWN))
 
     # -- after the maintenance
 
-    def tagged(self) -> list[Mapping[str, Any]]:
-        return [row for row in located.guests(self.api).values() if any(map(self._is_own, tags(row)))]
+    def tagged(self) -> list[Guest]:
+        return [guest for guest in self.view.guests.values() if any(map(self._is_own, guest.tags))]
 
     def forget(self) -> None:
         """That guests on other nodes belong on this one."""
-        for row in (one for one in self.tagged() if one["node"] != self.node):
-            self._tag(self.named(row, "", KEEP), [tag for tag in tags(row) if not self._is_own(tag)])
+        for guest in self.tagged():
+            if guest.node != self.node:
+                self._tag(guest, [tag for tag in guest.tags if not self._is_own(tag)])
 
-    def fetch(self, sids: Collection[str], seconds: float) -> list[Finding]:
+    def plan_returns(self, view: ClusterView, guests: Iterable[Guest]) -> Iterator[Migration]:
+        """For those of the guests that are on another node."""
+        jobs = Readiness(self.api, retry=False)
+        for guest in guests:
+            if guest.node != self.node:
+                yield Migration(view, jobs, guest, self.node, may_restart=True, returns=True)
+
+    def list_away(self, sids: Collection[str]) -> list[Migration]:
+        """Return the way back of these guests of the HA manager, as they are now."""
+        view = self.view.fresh()
+        return list(
+            self.plan_returns(view, [guest for guest in view.guests.values() if guest.sid in sids] if sids else ())
+        )
+
+    def fetch(self, sids: Collection[str], seconds: float) -> Iterator[Finding]:
         """Asks the HA manager to bring back guests that it would leave elsewhere. It may move several at once.
 
-        Returns warnings about those that its rules keep away.
+        Yields warnings about those that its rules keep away.
         """
-        warnings = []
         for sid in sids:
-            guest = self._away(sid)
-            if guest and finished(self.api, guest, seconds):
-                guest = self._away(sid)
-            if not guest:
-                continue
-            cluster = Cluster(self.api)
-            if rules := [one for one in cluster.of_rules(guest) if not one.warning]:
-                warnings.append(guest.finding("", rules[0].problem, f"It stays on {guest.row['node']}", warning=True))
-                continue
-            wrong, options = cluster.ask(guest)
-            refuse([one for one in wrong if not one.warning])
-            Move(guest, options).carry_out(self.api, seconds)
-        return warnings
+            for migration in self.list_away([sid]):
+                await_migration(migration.view, migration.guest, seconds)
+            for migration in self.list_away([sid]):
+                guest = migration.guest
+                if rules := list_refusals(migration.check_rules()):
+                    yield from about(guest, [Finding("", rules[0].problem, f"It stays on {guest.node}", warning=True)])
+                    continue
+                refuse(list_refusals(migration.findings))
+                migration.move.carry_out(self.api, seconds)
 
-    def stranded(self, sids: Collection[str]) -> list[Finding]:
+    def stranded(self, sids: Collection[str]) -> Iterator[Finding]:
         """Warnings about those that are on another node, although the HA manager should have brought them back."""
-        warnings = []
-        for guest in filter(None, map(self._away, sids)):
+        for guest in (migration.guest for migration in self.list_away(sids)):
             problem = f"the HA manager has not brought {guest.title} back to {self.node}"
-            hint = f"It stays on {guest.row['node']}. See the task log there"
-            warnings.append(guest.finding("", problem, hint, warning=True))
-        return warnings
-
-    def list_held(self, sids: Collection[str]) -> Iterator[Finding]:
-        """Yield why a recovery keeps these guests of the HA manager from returning."""
-        for guest in filter(None, map(self._away, sids)):
-            yield from Cluster(self.api).of_recovery(guest)
-
-    def _away(self, sid: str) -> Named | None:
-        """A guest of the HA manager, if it is on another node."""
-        row = next((one for one in located.guests(self.api).values() if sid_of(one) == sid), None)
-        return self.named(row, self.node, INTERRUPT) if row and row["node"] != self.node else None
+            yield from about(
+                guest, [Finding("", problem, f"It stays on {guest.node}. See the task log there", warning=True)]
+            )
 
     def returning(self) -> tuple[list[GuestChange], list[Finding]]:
         """The guests with the tag of this node."""
-        rows = self.tagged()
-        cluster = Cluster(self.api) if any(row["node"] != self.node for row in rows) else None
-        steps, findings = [], []
-        for row in rows:
-            guest = self.named(row, self.node, INTERRUPT)
-            if row["node"] == self.node or cluster is None:
-                steps.append(GuestChange(guest, "start"))
-                continue
-            wrong, options = cluster.ask(guest)
-            findings += wrong
-            steps.append(GuestChange(guest, "migrate", self.node, options))
-        return steps, findings
-
-    def advise_on_lock(self, step: GuestChange) -> str | None:
-        """Proxmox only says that a guest is locked."""
-        guest = Named(self.api, step.guest.item, {**step.guest.row, "node": self.node})
-        return None if step.target else next((finding.hint for finding in guest.locked()), None)
+        steps, findings = [GuestChange(guest, "start") for guest in self.tagged() if guest.node == self.node], []
+        for migration in self.plan_returns(self.view, self.tagged()):
+            findings += migration.findings
+            if not list_refusals(migration.findings):
+                steps.append(GuestChange(migration.guest, "migrate", self.node, migration.move))
+        return sorted(steps, key=lambda step: int(step.guest.vmid)), findings
 
     def _is_own(self, tag: str) -> bool:
         """Proxmox may have changed its case."""
         return tag.lower() == f"{HOME_TAG}{self.node}".lower()
 
-    def come_back(self, step: GuestChange, seconds: float) -> None:
-        """A guest that was shut down for a maintenance is started, also for that of the node to which it had moved."""
-        guest, client = step.guest, self.api.client
-        stopped = f"{HOME_TAG}{guest.row['node']}".lower()
-        moved = Named(self.api, guest.item, {**guest.row, "node": self.node})
-        if step.target:
+    def come_back(self, step: GuestChange, seconds: float) -> bool:
+        """Return whether the guest has booted. One that was shut down for the maintenance of another node is started, too."""
+        guest, has_booted = step.guest.on(self.node), not step.live and bool(step.move)
+        stopped = f"{HOME_TAG}{step.guest.node}".lower()
+        if step.move:
             with recording.making_entry(step.summary()):
-                Move(guest, step.options).carry_out(self.api, seconds)
-        if stopped in map(str.lower, tags(guest.row)) and not moved.running:
-            try:
-                self.api.post_within(seconds, f"{moved.path}/status/start")
-            except (ApiError, TaskError):
-                # after a boot, Proxmox VE may have been faster
-                if client.get(f"{moved.path}/status/current")["status"] != "running":
-                    raise
-        self._tag(moved, [tag for tag in tags(guest.row) if not self._is_own(tag) and tag.lower() != stopped])
+                step.move.carry_out(self.api, seconds)
+        if stopped in map(str.lower, guest.tags):
+            has_booted |= power.start(self.api, guest, seconds)
+        self._tag(guest, [tag for tag in guest.tags if not self._is_own(tag) and tag.lower() != stopped])
+        return has_booted
 
-    def _tag(self, guest: Named, wanted: Sequence[str]) -> None:
+    def _tag(self, guest: Guest, wanted: Sequence[str]) -> None:
         names = list(dict.fromkeys(wanted))
-        self.api.client.put(f"{guest.path}/config", **({"tags": ";".join(names)} if names else {"delete": "tags"}))
-
-
-def tags(row: Mapping[str, Any]) -> Iterator[str]:
-    yield from filter(None, str(row.get("tags") or "").replace(",", ";").split(";"))
+        try:
+            self.api.client.put(f"{guest.path}/config", **({"tags": ";".join(names)} if names else {"delete": "tags"}))
+        except ApiError as error:
+            if "is locked" in error.reason:
+                error.hint = guest.advise_on_lock()
+            raise

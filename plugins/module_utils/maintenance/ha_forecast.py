@@ -11,43 +11,15 @@ block none.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import Any
 
 from ..core.findings import listed
-from ..core.kinds import read_bool
+from ..view.cluster import ClusterView
+from ..view.ha import HaService
 
 # In these states, a guest does not count for its node (PVE/HA/Usage.pm)
 _IDLE = ("stopped", "disabled", "request_start", "request_start_balance")
-
-
-@dataclass(frozen=True)
-class Rule:
-    """C(nodes): their priorities; empty for a rule between guests."""
-
-    title: str
-    guests: frozenset[str]
-    nodes: Mapping[str, int]
-    strict: bool
-    negative: bool
-
-    @classmethod
-    def read(cls, title: str, row: Mapping[str, Any]) -> Rule:
-        words = [word.strip().partition(":") for word in str(row.get("nodes") or "").split(",") if word]
-        return cls(
-            title,
-            frozenset(str(row["resources"]).split(",")),
-            {node: int(priority or 0) for node, _colon, priority in words},
-            read_bool(row.get("strict") or 0),
-            row.get("affinity") == "negative",
-        )
-
-    def best(self, online: Collection[str]) -> set[str]:
-        ranks = {node: self.nodes.get(node, 0) for node in online if (node in self.nodes) != self.negative}
-        if not ranks:
-            return set() if self.strict else set(online)
-        return {node for node, rank in ranks.items() if rank == max(ranks.values())}
 
 
 @dataclass(frozen=True)
@@ -59,29 +31,27 @@ class Choice:
 
 
 class Forecast:
-    """C(services): C(service_status) of the manager. C(others): the node of each further guest that its scheduler counts."""
-
-    def __init__(
-        self,
-        rules: Iterable[Rule],
-        services: Mapping[str, Mapping[str, Any]],
-        online: Collection[str],
-        others: Iterable[str] = (),
-    ) -> None:
-        self._rules, self._services, self._online, self._others = list(rules), services, set(online), list(others)
-        self.idle = {sid for sid, one in services.items() if one["state"] in _IDLE}
+    def __init__(self, view: ClusterView, leaving: str) -> None:
+        status = view.ha_status
+        self._rules, self._services, self.bundle = view.ha_rules, status.services, view.list_kept_together
+        self._online = {node for node in view.online_nodes if status.nodes.get(node, "online") == "online"}
+        self._online -= {leaving, *status.in_maintenance}
+        # since pve-ha-manager 5.2, the scheduler also counts guests that it does not manage
+        guests = view.guests.values() if view.api.client.version >= (9, 2) else ()
+        self._others = [
+            guest.node for guest in guests if guest.status == "running" and guest.sid not in status.services
+        ]
+        self.idle = {sid for sid, one in status.services.items() if one.state in _IDLE}
         self._used = {
-            sid: [
-                str(node) for node in (None if sid in self.idle else one["node"], one.get("target")) if node in online
-            ]
-            for sid, one in services.items()
+            sid: [node for node in ("" if sid in self.idle else one.node, one.target) if node in self._online]
+            for sid, one in status.services.items()
         }
 
     def choices(self, sids: Iterable[str]) -> dict[str, Choice]:
         """The manager decides in alphabetical order, and each decision counts for the next."""
         found: dict[str, Choice] = {}
         for sid in sorted(sids):
-            target = self._services.get(sid, {}).get("target")
+            target = self._services.get(sid, HaService()).target
             found[sid] = Choice([target], []) if target else self._choice(sid, found)
             self._used[sid] = found[sid].nodes[:1]
         return found
@@ -108,11 +78,3 @@ class Forecast:
             return Choice([first, *sorted(possible & nodes - {first})], reasons)
         load = Counter([*self._others, *(node for used in self._used.values() for node in used)])
         return Choice(sorted(nodes, key=lambda node: (load[node], node)), reasons)
-
-    def bundle(self, sid: str) -> frozenset[str]:
-        """Guests that stay together share their other rules."""
-        together = [rule.guests for rule in self._rules if not rule.nodes and not rule.negative]
-        found = frozenset([sid])
-        while more := [guests for guests in together if guests & found and guests - found]:
-            found = found.union(*more)
-        return found

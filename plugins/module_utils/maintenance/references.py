@@ -15,7 +15,9 @@ from ..core import wording
 from ..core.findings import Finding
 from ..core.kinds import parse_property_string
 from ..core.repeated import Repeated
-from ..resources.replication.copies import Pools, staying
+from ..resources.replication.copies import staying
+from ..view.cluster import ClusterView
+from ..view.replication import JOBS
 
 
 @dataclass(frozen=True)
@@ -51,24 +53,23 @@ def find(api: Api, node: str, places: Mapping[int, str], *, drops_storages: bool
 
 def _replication(api: Api, node: str, places: Mapping[int, str]) -> Iterator[Edit | Finding]:
     """No replica is deleted: those on the node are lost with it, and those of its guests are the last copies."""
-    for job in api.get("/cluster/replication"):
-        vmid = int(job["guest"])
+    view = ClusterView(api)
+    for job in view.jobs:
         # a job to a third node goes on: Proxmox corrects its source (PVE/ReplicationState.pm, job_status)
-        pointless = job.get("source") == node and places.get(vmid) in (None, job.get("target"))
-        if job.get("target") != node and not pointless:
+        pointless = job.source == node and places.get(job.vmid) in (None, job.target)
+        if job.target != node and not pointless:
             continue
-        yield Edit(f"replication job {job['id']}", "delete", f"/cluster/replication/{job['id']}", {"force": True})
-        if vmid not in places and (volumes := Pools(api).all_volumes(job["target"], vmid)):
-            yield staying(job["target"], volumes, f"it is the last copy of guest {vmid}")
+        yield Edit(f"replication job {job.id}", "delete", f"{JOBS}/{job.id}", {"force": True})
+        if job.vmid not in places and (volumes := view.find_replica_volumes(job.target, job.vmid)):
+            yield staying(job.target, volumes, f"it is the last copy of guest {job.vmid}")
 
 
 def _storages(api: Api, node: str, drops_own: bool) -> Iterator[Edit | Finding]:
-    for row in api.get("/storage"):
-        item = f"storage {row['storage']}"
-        if drops_own and _words(row.get("nodes")) == [node] and not int(row.get("shared") or 0):
-            yield Edit(item, "delete", f"/storage/{row['storage']}")
-            continue
-        yield from _shorter(item, f"/storage/{row['storage']}", _words(row.get("nodes")), node, {})
+    for name, storage in ClusterView(api).storages.items():
+        if drops_own and storage.nodes == [node] and not storage.is_shared:
+            yield Edit(f"storage {name}", "delete", f"/storage/{name}")
+        else:
+            yield from _shorter(f"storage {name}", f"/storage/{name}", storage.nodes, node, {})
 
 
 def _placement(api: Api, node: str) -> Iterator[Edit | Finding]:

@@ -12,7 +12,7 @@ from __future__ import annotations
 import contextlib
 import re
 import shutil
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator
 from typing import Any
 
 from ..api.connection import Api
@@ -32,15 +32,16 @@ from ..core.history import recording
 from ..core.lost_node import advice
 from ..core.wait import Deadline
 from ..gate.checks import advise_without_quorum
+from ..guests.guest import Guest
 from ..lease.lock import held
 from ..lease.record import Record
 from ..node.files import write
 from ..node.machine import Machine
-from ..resources.guests import located
+from ..view.cluster import ClusterView
 from . import expected_votes, references, signs_of_life
+from .config_text import move_config, rewrite_config
 from .guests import Guests
-from .ha import Ha
-from .recovery import Recovery, config_path
+from .ha import HaMaintenance
 
 ARGUMENTS: dict[str, Any] = {
     "name": {"type": "str", "required": True},
@@ -48,6 +49,8 @@ ARGUMENTS: dict[str, Any] = {
     "ceph": {"type": "bool", "default": False},
 }
 _KEYS, _HOSTS = "/etc/pve/priv/authorized_keys", "/etc/pve/priv/known_hosts"
+# For some guests of a node: their new nodes by VMID, and what speaks against that
+ChooseHomes = Callable[[ClusterView, str, list[str]], tuple[dict[int, str], list[Finding]]]
 _PASSING = re.compile("peering|activating")
 
 
@@ -103,12 +106,11 @@ class Removal:
         self.node, self.recover, self.with_ceph = params["name"], set(params["recover"]), params["ceph"]
         self.local: Membership = await_quorum(machine, 0)
         self.daemons = Daemons(ceph, self.node) if ceph else None
-        rows = located.guests(api).values()
-        self.places = {int(row["vmid"]): str(row["node"]) for row in rows}
-        self.recovery = Recovery(api, machine)
-        self.guests = [dict(row) for row in rows if row["node"] == self.node]
+        self.view = ClusterView(api, machine)
+        # by VMID, the node that each guest will be on
+        self.places = {int(vmid): guest.node for vmid, guest in self.view.guests.items()}
+        self.guests = [guest for guest in self.view.guests.values() if guest.node == self.node]
         self.edits: list[references.Edit] = []
-        self.homecoming, self.manager = Guests(api, self.node, {}), Ha(api, machine.cli, self.node)
 
     @property
     def member(self) -> bool:
@@ -128,7 +130,7 @@ class Removal:
 
     # -- before
 
-    def findings(self) -> Iterator[Finding]:
+    def findings(self, choose_homes: ChooseHomes) -> Iterator[Finding]:
         member = self.local.members.get(self.node)
         if self.member and member and member.online:
             yield Finding(
@@ -138,6 +140,9 @@ class Removal:
             yield from self._of_life()
         yield from self._quorum()
         yield from self._of_guests()
+        homes, findings = choose_homes(self.view, self.node, [str(vmid) for vmid in self.recover])
+        self.places |= homes
+        yield from findings
         yield from self.dependents()
 
     def _of_life(self) -> Iterator[Finding]:
@@ -148,18 +153,17 @@ class Removal:
             hint = f"To keep its OSDs and the volumes of its guests: {advice(self.node)}"
             yield Finding("name", f"{self.node} seems to be installed anew", hint, warning=True)
             signs = []
-        rows = [row for row in self.guests if int(row["vmid"]) in self.recover]
+        guests = [guest for guest in self.guests if int(guest.vmid) in self.recover]
         try:
-            signs += self.recovery.list_signs_of_life(rows)
+            signs += signs_of_life.of_guests(self.view, guests)
         except ProxmoxError as error:
             yield Finding("recover", error.message.rstrip("."))
         for sign in signs:
-            yield Finding("name", f"{self.node} is not off: {sign}", signs_of_life.TURN_IT_OFF, warning=not rows)
+            yield Finding("name", f"{self.node} is not off: {sign}", signs_of_life.TURN_IT_OFF, warning=not guests)
 
     def dependents(self) -> Iterator[Finding]:
         yield from self._of_ceph()
-        places = self.places | self.recovery.homes
-        for one in references.find(self.api, self.node, places, drops_storages=bool(self.others)):
+        for one in references.find(self.api, self.node, self.places, drops_storages=bool(self.others)):
             if isinstance(one, Finding):
                 yield one
             else:
@@ -176,16 +180,13 @@ class Removal:
             yield Finding("", "the cluster has a QDevice", hint, warning=True)
 
     def _of_guests(self) -> Iterator[Finding]:
-        known = {config_path(row, self.node) for row in self.guests}
+        known = {guest.config_file for guest in self.guests}
         for path in sorted(set(self._configs()) - known):
             yield Finding("", f"{path} is the configuration of a guest", "Move it to another node or out of /etc/pve")
-        for row in self.guests:
-            title = located.title(row)
-            if int(row["vmid"]) not in self.recover:
+        for guest in self.guests:
+            if int(guest.vmid) not in self.recover:
                 hint = f"Migrate it before the node is shut down, or list it in recover. If the node is dead: {advice(self.node)}"
-                yield Finding("", f"{title} is still on {self.node}", hint)
-                continue
-            yield from self.recovery.place(row)
+                yield Finding("", f"{guest.title} is still on {self.node}", hint)
 
     def _configs(self) -> list[str]:
         """From the files, because the API may not list every guest."""
@@ -226,14 +227,15 @@ class Removal:
 
     def apply(self) -> None:
         # a new node of this name would inherit it
-        self.homecoming.forget()
+        Guests(self.view, self.node, {}).forget()
         with Record(self.machine).edit() as state:
             state.nodes.pop(self.node, None)
             state.steps.pop(self.node, None)
-        if self.node in self.manager.closed():
-            self.manager.ask("disable")
-        for row in self.guests:
-            self.recovery.move(row)
+        if self.node in self.view.list_drained_by_ha():
+            HaMaintenance(self.api, self.machine.cli, self.node).ask("disable")
+        for guest in self.guests:
+            rewrite_config(self.machine, guest, {})
+            move_config(self.machine, guest, self.places[int(guest.vmid)])
         if self.ceph and self.daemons:
             self._forget_ceph(self.ceph, self.daemons)
         for edit in self.edits:
@@ -276,20 +278,20 @@ class Removal:
         _remove_lines(self.machine, path, pattern)
 
     def summary(self) -> list[dict[str, Any]]:
-        found = [self._recovered(row) for row in self.guests]
+        found = list(map(self._recovered, self.guests))
         osds = self.daemons.osds if self.daemons else []
         found += [wording.entry({"action": "remove", "osd": number}, "remove", f"osd.{number}") for number in osds]
         return [*found, *(edit.summary() for edit in self.edits), wording.item("remove", f"node {self.node}")]
 
-    def _recovered(self, row: Mapping[str, Any]) -> Declared:
-        values = {"action": "recover", "vmid": row["vmid"], "name": row.get("name")}
-        home = self.recovery.homes[int(row["vmid"])]
+    def _recovered(self, guest: Guest) -> Declared:
+        values = {"action": "recover", "vmid": int(guest.vmid), "name": guest.name or None}
+        home = self.places[int(guest.vmid)]
         if home == self.machine.hostname:
             return wording.guest(values, "recover")
         return wording.guest({**values, "to": home}, "recover", place=f"to {home}")
 
 
-def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
+def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None, choose_homes: ChooseHomes) -> dict[str, Any]:
     identifiers.require("name", module.params["name"], identifiers.NODE, f"a node name ({identifiers.NODE_MEANING})")
     if module.params["name"] == machine.hostname:
         raise InputError(f"name: a node cannot remove itself. Run the module on another node than {machine.hostname}.")
@@ -301,7 +303,7 @@ def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict
         removal = Removal(api, machine, ceph, module.params)
         if not removal.is_due:
             return {"changed": False, "changes": []}
-        judge(module, removal.findings())
+        judge(module, removal.findings(choose_homes))
         if not module.check_mode:
             recording.announce(f"remove node {removal.node}")
             removal.apply()

@@ -18,10 +18,12 @@ from ..core.errors import CliError, NotInstalled, ProxmoxError, Timeout
 from ..core.findings import listed
 from ..core.wait import Deadline
 from ..guests.config import Section
+from ..guests.guest import Guest
 from ..guests.storages import Storage
 from ..node.certificates import presented_fingerprint
 from ..node.commands import Command
 from ..node.machine import Machine
+from ..view.cluster import ClusterView
 from . import answers
 
 TURN_IT_OFF = "Its guests may still run, and would get a second writer on their disks. Turn it off, or repair its links"
@@ -83,13 +85,25 @@ def of_ceph(ceph: Ceph, node: str) -> Iterator[str]:
         yield f"the monitor of {node} is in Ceph's quorum"
 
 
-def of_images(machine: Machine, title: str, config: Section, storages: Mapping[str, Storage]) -> Iterator[Watcher]:
+def of_images(view: ClusterView, guest: Guest) -> Iterator[Watcher]:
     """Yield the clients that have an RBD image of a guest open. Raises ProxmoxError if Ceph does not tell."""
+    config = view.read_settings(guest)
     for disk in config.disks.values():
-        storage = storages.get(disk.storage)
-        if storage and storage.settings.get("type") == "rbd":
-            for address in _list_watchers(machine, storage, disk.volume):
-                yield Watcher(address, disk.volume, title)
+        storage = view.get_storage(disk.storage)
+        # the clones of a template have its images open
+        if storage.type == "rbd" and not config.is_template:
+            for address in _list_watchers(view.machine, storage, disk.volume):
+                yield Watcher(address, disk.volume, guest.title)
+
+
+def of_guests(view: ClusterView, guests: Collection[Guest]) -> list[str]:
+    """Raises ProxmoxError if Ceph does not tell."""
+    owners = {address: guest.title for guest in guests for address in list_guest_addresses(view.read_settings(guest))}
+
+    def list_watchers() -> list[Watcher]:
+        return [watcher for guest in guests for watcher in of_images(view, guest)]
+
+    return of_addresses(view.machine, owners) or list_lasting(list_watchers, None)
 
 
 def list_lasting(list_watchers: Callable[[], Sequence[Watcher]], ceph: Ceph | None) -> list[str]:

@@ -12,8 +12,6 @@ from dataclasses import dataclass, field
 
 from ..core import units
 from ..core.findings import Invalid
-from ..core.parsers import read_list
-from ..guests.storages import Storage
 from ..resources.backups.catalog import Backup, Catalog
 from ..resources.backups.saved import Saved
 from . import slots
@@ -47,11 +45,10 @@ def choose(catalog: Catalog, vmid: int, own: Saved, lost: Collection[str]) -> Ch
 def _list_closed_storages(catalog: Catalog, lost: Collection[str]) -> Iterator[tuple[float, str]]:
     """Yield the doubts about storages whose backups have survived, but that no node may list."""
     yesterday = time.time() - units.DAY
-    for name, settings in sorted(catalog.definitions.items()):
-        if "backup" not in read_list(settings.get("content", "")):
+    for name, storage in sorted(catalog.view.storages.items()):
+        if "backup" not in storage.content:
             continue
-        storage, nodes = Storage(name, settings), read_list(settings.get("nodes") or [])
-        is_stranded = bool(nodes) and not catalog.nodes(name) and set(nodes) <= set(lost)
+        is_stranded = bool(storage.nodes) and not catalog.nodes(name) and set(storage.nodes) <= set(lost)
         if storage.is_shared and is_stranded:
             yield yesterday, f"The storage {name} may have a backup, but none of its nodes is online. Add another one"
         # many clusters disable the storage local, which takes backups by default

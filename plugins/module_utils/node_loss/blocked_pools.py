@@ -17,29 +17,22 @@ from ..core.errors import ProxmoxError
 from ..core.findings import listed
 from ..guests.guest import VM
 from .ledger import Ledger
+from .outage import Outage
 from .rescue import RESTORE, Rescue
-from .scene import Scene
 
 
-def warn_of_restores(scene: Scene, ledger: Ledger, rescues: Iterable[Rescue], ceph: Ceph | None) -> None:
+def warn_of_restores(outage: Outage, ledger: Ledger, rescues: Iterable[Rescue], ceph: Ceph | None) -> None:
     """C(ceph): None if it does not answer."""
     vms = [rescue.guest.title for rescue in rescues if rescue.action == RESTORE and rescue.guest.kind is VM]
-    storages = _list_scanned_storages(scene)
+    storages = sorted(
+        one.name for one in outage.view.list_ceph_storages("rbd") if one.takes(VM) and not one.is_disabled
+    )
     if vms and storages and _may_block(ceph):
         problem = (
             f"the restore of {listed(vms)} may hang, because Proxmox VE then scans Ceph's pools, which may be blocked"
         )
         commands = "; ".join(f"pvesm set {name} --disable 1" for name in storages)
         ledger.warn(problem, f"Until they work again, disable their storages: {commands}")
-
-
-def _list_scanned_storages(scene: Scene) -> list[str]:
-    names = []
-    for name, storage in sorted(scene.view.storages.items()):
-        is_own_pool = storage.settings.get("type") == "rbd" and not storage.settings.get("monhost")
-        if is_own_pool and storage.takes(VM) and not storage.is_disabled:
-            names.append(name)
-    return names
 
 
 def _may_block(ceph: Ceph | None) -> bool:

@@ -22,11 +22,12 @@ from ..maintenance import expected_votes
 from ..node.machine import Machine
 from ..restores.session import opened
 from ..restores.space import read_mapping
-from . import proof
+from ..view.cluster import ClusterView
+from . import fencing
 from .ledger import Ledger
+from .outage import Outage, Request
 from .rescue import MOVE, RESTORE
 from .run import Recovery
-from .scene import Request, Scene
 
 _NAMES: dict[str, Any] = {"type": "list", "elements": "str", "default": []}
 ARGUMENTS: dict[str, Any] = {
@@ -76,32 +77,35 @@ def converge(module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | Non
     request, local = _read_request(module.params, machine), await_quorum(machine, 0)
     if not local.listed:
         raise InputError(f"{machine.hostname} is not in a cluster. To restore its guests, use playbooks/restore.yml.")
-    scene, ledger = Scene(api, machine, request), Ledger(machine, is_preview=module.check_mode)
+    outage, ledger = Outage(ClusterView(api, machine), request), Ledger(machine, is_preview=module.check_mode)
     known = set(ledger.state.rejoining), set(ledger.state.guests)
-    judge(module, [*proof.check_names(scene, local, *known), *proof.check_quorum(scene, local)])
-    silence = proof.Silence(scene, local, ceph)
-    judge(module, silence.check())
+    judge(module, [*fencing.check_names(outage, local, *known), *fencing.check_quorum(outage, local)])
+    fenced = fencing.FencingCheck(outage, local, ceph)
+    judge(module, fenced.check())
     changes: list[dict[str, Any]] = []
     if not local.quorate:
         changes.append(wording.item("lower", "the expected votes to those of the remaining nodes"))
         if not module.check_mode:
             expected_votes.lower(machine)
-    if silence.is_ceph_silent and module.check_mode and request.remove:
-        scene.reviving_storages, silence.unproven = silence.list_ceph_storages(), {}
+    if fenced.is_ceph_silent and module.check_mode and request.remove:
+        outage.reviving_storages, fenced.unproven = (
+            {one.name for one in outage.view.list_ceph_storages("rbd", "cephfs")},
+            {},
+        )
     with opened(module, api, machine, f"recovery of {', '.join(request.nodes)}", alone=True) as session:
         # another run may have changed the record while this one waited for the lock
         ledger = Ledger(machine, is_preview=module.check_mode)
         ledger.changes = session.changes = [*changes, *session.changes]
         recovery = Recovery(api, machine, request, ledger, session)
         try:
-            recovery.run(scene, silence.unproven, None if silence.is_ceph_silent and module.check_mode else ceph)
+            recovery.run(outage, fenced.unproven, None if fenced.is_ceph_silent and module.check_mode else ceph)
         except ProxmoxError as error:
             error.fields["guests"] = [rescue.as_dict() for rescue in recovery.list_rescues()]
             raise
         finally:
             judge(module, ledger.findings)
         result = _describe(recovery, ledger)
-        result["unnamed"] = [node for node in scene.list_absent_nodes() if node not in ledger.state.rejoining]
+        result["unnamed"] = [node for node in outage.list_absent_nodes() if node not in ledger.state.rejoining]
         unfinished = recovery.list_unfinished()
         if unfinished and not (module.check_mode or request.is_rejoining):
             hint = "Correct that and run again."

@@ -9,22 +9,18 @@ from __future__ import annotations
 import time
 from collections.abc import Mapping
 from dataclasses import dataclass
-from functools import cached_property
 from math import inf
 
 from ..core import units
 from ..core.errors import ProxmoxError
-from ..guests.cluster_view import Listing, read_listing
 from ..guests.config import Section
 from ..guests.devices import Disk
 from ..guests.guest import Guest
 from ..guests.volume_id import VolumeId
-from ..maintenance import homes
 from ..resources.backups.catalog import reason
-from ..resources.replication import runs
-from ..resources.replication.job_state import Job
+from ..view.replication import Job
 from .datasets import Datasets, name_of
-from .scene import Scene
+from .outage import Outage
 
 DISK, REPLICA, BACKUP = "disk", "replica", "backup"
 # For a replica of unknown age. One whose job is enabled is newer than a nightly backup, and any other may be months old.
@@ -53,21 +49,17 @@ class Copy:
 
 
 class Copies:
-    def __init__(self, scene: Scene) -> None:
-        self._scene, self._api, self._view = scene, scene.api, scene.view
-        self._lost, self._assumed = scene.request.nodes, scene.request.surviving_storages
-        self._datasets = Datasets(scene.api)
-
-    @cached_property
-    def jobs(self) -> list[Job]:
-        return [Job.of(row) for row in self._api.get(runs.PATH)]
+    def __init__(self, outage: Outage) -> None:
+        self._outage, self._view = outage, outage.view
+        self._lost, self._assumed = outage.request.nodes, outage.request.surviving_storages
+        self._datasets = Datasets(outage.api)
 
     def find(self, guest: Guest, disk: Disk, node: str, doubts: list[str]) -> Copy | None:
         """Return what a node has of a volume. C(doubts) gets the reason if it may have a copy, but cannot tell."""
         storage = self._view.get_storage(disk.storage)
         if storage.is_shared:
             return Copy(DISK)
-        jobs = [job for job in self.jobs if str(job.vmid) == guest.vmid and job.target == node]
+        jobs = [job for job in self._view.list_jobs(guest.vmid) if job.target == node]
         is_away = node in self._lost and not self._view.is_online(node)
         if not (storage.is_known and storage.is_enabled_on(node)):
             if storage.is_known and not is_away and (jobs or node == guest.node):
@@ -76,7 +68,7 @@ class Copies:
         is_home = node == guest.node or (node in self._lost and self._is_stranded(guest, disk, node))
         if is_away:
             return Copy(DISK) if is_home and disk.storage in self._assumed else None
-        if not is_home and storage.settings.get("type") != "zfspool":
+        if not is_home and storage.type != "zfspool":
             return None
         try:
             if not self._has(node, disk):
@@ -89,7 +81,7 @@ class Copies:
 
     def is_intact(self, guest: Guest, doubts: list[str]) -> bool:
         """Return whether the guest's node is known to have all of its data."""
-        disks = list_data_disks(self._scene.settings(guest)).values()
+        disks = list_data_disks(self._view.read_settings(guest)).values()
         return all(self.find(guest, disk, guest.node, doubts) for disk in disks)
 
     def list_missing(self, guest: Guest, node: str, disks: Mapping[str, Disk]) -> list[str]:
@@ -101,7 +93,7 @@ class Copies:
         for slot, disk in disks.items():
             volume = VolumeId.parse(disk.volume)
             if volume and volume.owner == guest.vmid:
-                listed = read_listing(self._api, Listing(node, disk.storage, vmid=guest.vmid))
+                listed = self._view.fresh().list_volumes(node, disk.storage, vmid=guest.vmid)
                 if name_of(disk.volume) not in {name_of(found.id) for found in listed}:
                     missing.append(slot)
         return missing
@@ -113,17 +105,17 @@ class Copies:
         """
         if guest.node in self._lost or self.find(guest, disk, guest.node, []):
             return False
-        if not any(str(job.vmid) == guest.vmid and job.target == lost for job in self.jobs):
+        if lost not in self._view.list_job_targets(guest.vmid):
             return True
-        states = self._scene.list_jobs_on(guest.node) if self._view.is_online(guest.node) else []
+        states = self._outage.list_jobs_on(guest.node) if self._view.is_online(guest.node) else []
         return any(str(job.vmid) == guest.vmid and job.target == lost and not job.synced for job in states)
 
     def _has(self, node: str, disk: Disk) -> bool:
         if not self._view.is_online(node):
             raise ProxmoxError("it is offline")
-        if not homes.has_storage(self._view, node, disk.storage):
+        if not self._view.has_storage(node, disk.storage):
             raise ProxmoxError("that storage is inactive")
-        listed = self._view.listings.get(Listing(node, disk.storage)) or ()
+        listed = self._view.list_volumes(node, disk.storage)
         return any(name_of(disk.volume) == name_of(volume.id) for volume in listed)
 
     def _date(self, node: str, disk: Disk, jobs: list[Job]) -> Copy | None:

@@ -8,27 +8,15 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 from ..core.effects import Declared
-from ..core.errors import ConnectionLost
 from ..core.findings import Finding
 from ..core.history import recording
 from ..core.reader import require_reader
+from ..core.wait import despite_lost_answers
 from ..lease import losses
 from ..node.machine import Machine
-
-_Result = TypeVar("_Result")
-# With Debian's own libcrypt-openssl-rsa-perl, pveproxy drops three of four writes
-_ATTEMPTS = 30
-
-
-def despite_lost_answers(work: Callable[[], _Result]) -> _Result:
-    """pveproxy may drop a connection at any time. C(work) has to read again, or do no harm twice."""
-    for _attempt in range(_ATTEMPTS - 1):
-        with contextlib.suppress(ConnectionLost):
-            return work()
-    return work()
 
 
 class Ledger:

@@ -7,33 +7,36 @@
 from __future__ import annotations
 
 import itertools
-import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from ..core import wait, workers
-from ..core.errors import ApiError, ProxmoxError, TaskError, writing
+from ..control import ha, power
+from ..control.start_order import Start, group_by_order, start_in_order
+from ..core import workers
+from ..core.errors import ApiError, ProxmoxError, TaskError
 from ..core.findings import listed
-from ..core.wait import Deadline
+from ..core.wait import Deadline, despite_lost_answers
 from ..guests.devices import CLOUD_INIT_VOLUME
 from ..guests.guest import Guest
-from ..guests.startup import Startup
+from ..guests.needs import Needs
 from ..lease.losses import Affected
-from ..maintenance import config_text
-from ..node.files import write
+from ..maintenance.config_text import move_config, rewrite_config
 from ..resources.backups.catalog import reason
+from ..resources.replication import copies as replica_copies
 from ..restores import restoring
 from ..restores.journal import Entry
 from ..restores.planning import Job
 from ..restores.restorer import UNFINISHED
 from ..restores.session import SPARE_VMID, Session
-from . import ha_guests, holds
+from ..view.cluster import ClusterView
+from ..view.fit import list_obstacles
+from . import holds
+from .config_stash import ConfigStash
 from .copies import DISK, Copies
-from .ledger import Ledger, despite_lost_answers
-from .parking import Parking
+from .ledger import Ledger
+from .outage import Outage
 from .rescue import KEEP, MOVE, RESTORE, STAY, Rescue
-from .scene import Scene, sid_of
 
 _ARRIVAL_SECONDS = 60
 
@@ -41,10 +44,10 @@ _ARRIVAL_SECONDS = 60
 class Mover:
     """A rescue that fails gets its C(failure), and does not hold up the others."""
 
-    def __init__(self, scene: Scene, ledger: Ledger, session: Session) -> None:
-        self._scene, self._ledger, self._session = scene, ledger, session
-        self._api, self._machine = scene.api, scene.machine
-        self._parking = Parking(ledger, session)
+    def __init__(self, outage: Outage, ledger: Ledger, session: Session) -> None:
+        self._outage, self._ledger, self._session = outage, ledger, session
+        self._api, self._machine = outage.api, outage.machine
+        self._stash = ConfigStash(ledger, session)
 
     def run(self, rescues: Sequence[Rescue]) -> None:
         due = [rescue for rescue in rescues if rescue.action in (KEEP, MOVE, RESTORE)]
@@ -54,81 +57,79 @@ class Mover:
             self._ledger.changes += [rescue.change(rescue.action) for rescue in due if rescue.action != KEEP]
             self._ledger.changes += [rescue.change("start") for rescue in due if rescue.start]
             return
-        outcome = workers.run(list(self._list_jobs(due)))
-        if outcome.failed:
-            raise outcome.error()
+        self._bring_and_start(due)
         for rescue in rescues:
-            if rescue.action == STAY and self._scene.view.is_online(rescue.node):
+            if rescue.action == STAY and self._outage.view.is_online(rescue.node):
                 self._hand_over(rescue.guest)
 
-    def _order(self, rescue: Rescue) -> Startup:
-        return Startup.read(self._scene.settings(rescue.guest).settings.get("startup"))
-
-    def _list_jobs(self, rescues: Sequence[Rescue]) -> Iterator[workers.Job]:
-        limit = self._scene.request.workers
-        ordered = sorted(rescues, key=lambda rescue: (self._order(rescue).order, int(rescue.guest.vmid)))
-        for rescue in ordered:
+    def _bring_and_start(self, rescues: Sequence[Rescue]) -> None:
+        limit, by_vmid = self._outage.request.workers, {rescue.guest.vmid: rescue for rescue in rescues}
+        starts = []
+        for vmid, rescue in by_vmid.items():
+            startup, claims = self._outage.view.read_settings(rescue.guest).startup, {f"starts on {rescue.node}": limit}
+            starts.append(Start(rescue.guest, startup, partial(self._start, rescue), [vmid], claims))
+        # those that start first also arrive first
+        arrivals = []
+        for start in itertools.chain(*group_by_order(starts)):
+            rescue = by_vmid[start.guest.vmid]
             claims = {f"restores on {rescue.node}": limit} if rescue.action == RESTORE else {}
-            yield workers.Job(rescue.guest.vmid, partial(self._attempt, self._bring, rescue), claims)
-        groups = [list(group) for _order, group in itertools.groupby(ordered, lambda rescue: self._order(rescue).order)]
-        earlier: list[str] = []
-        for group in groups:
-            for rescue in group:
-                finish = partial(self._finish, is_last=group is groups[-1])
-                after, claims = [rescue.guest.vmid, *earlier], {f"starts on {rescue.node}": limit}
-                yield workers.Job(f"start {rescue.guest.vmid}", partial(self._attempt, finish, rescue), claims, after)
-            earlier += [f"start {rescue.guest.vmid}" for rescue in group if rescue.start]
+            arrivals.append(workers.Job(rescue.guest.vmid, partial(self._attempt_to_bring, rescue), claims))
+        starts = [start for start in starts if by_vmid[start.guest.vmid].start]
+        for vmid, error in start_in_order(self._api, starts, arrivals).failures.items():
+            by_vmid[vmid].fail(error)
 
-    def _attempt(self, work: Callable[[Rescue], None], rescue: Rescue) -> None:
-        if rescue.failure:
-            return
+    def _attempt_to_bring(self, rescue: Rescue) -> None:
         try:
-            work(rescue)
+            self._bring(rescue)
+            if not rescue.start:
+                self._hand_over(rescue.guest)
         except ProxmoxError as error:
-            rescue.failure = error.message.rstrip(".").removeprefix(f"{rescue.guest.title} ")
+            rescue.fail(error)
 
     def _prepare(self, rescue: Rescue) -> None:
         """Note what will be outdated, and stop what could overwrite it."""
-        guest, scene = rescue.guest, self._scene
+        guest, outage = rescue.guest, self._outage
         if rescue.action == KEEP:
             return
-        origins = [guest.node] if guest.node in scene.request.nodes else list(scene.request.nodes)
+        origins = [guest.node] if guest.node in outage.request.nodes else list(outage.request.nodes)
         with self._ledger.editing() as state:
             affected = state.guests.setdefault(guest.vmid, Affected(origins[0], rescue.start))
             affected.origin = affected.origin if affected.origin in origins else origins[0]
             state.rejoining = dict.fromkeys(origins, False) | state.rejoining
-            if scene.requested_state(guest) not in ("", "ignored"):
-                affected.ha_state, affected.start = affected.ha_state or scene.requested_state(guest), rescue.start
+            if outage.view.get_requested_state(guest.sid) not in ("", "ignored"):
+                affected.ha_state, affected.start = (
+                    affected.ha_state or outage.view.get_requested_state(guest.sid),
+                    rescue.start,
+                )
             if rescue.action == RESTORE:
-                affected.outdated = sorted({*affected.outdated, *scene.list_hosts()})
+                affected.outdated = sorted({*affected.outdated, *outage.list_hosts()})
         if rescue.lost or any(copy.kind != DISK for copy in rescue.sources.values()):
             for origin in origins:
-                holds.hold(scene, self._ledger, guest, origin)
+                holds.hold(outage, self._ledger, guest, origin)
 
     def _hand_over(self, guest: Guest) -> None:
         affected = self._ledger.state.guests.get(guest.vmid)
         if affected and affected.ha_state:
-            despite_lost_answers(partial(ha_guests.give_back, self._api, sid_of(guest), affected.ha_state))
+            despite_lost_answers(partial(ha.give_back, self._api, guest.sid, affected.ha_state))
             with self._ledger.editing():
                 affected.ha_state = ""
 
     def _bring(self, rescue: Rescue) -> None:
         guest = rescue.guest
         if rescue.action == KEEP:
-            if self._ledger.state.rejoining.get(guest.node) and not self._scene.is_being_changed(guest):
-                self._rewrite(rescue)
+            if self._ledger.state.rejoining.get(guest.node) and not self._outage.is_being_changed(guest):
+                rewrite_config(self._machine, guest, rescue.edits)
             return
         with self._ledger.making(rescue.change(rescue.action)):
             if self._ledger.state.guests[guest.vmid].ha_state:
-                despite_lost_answers(partial(ha_guests.take, self._api, self._scene.ha, sid_of(guest)))
-                holds.pin(self._scene, self._ledger, guest, self._ledger.state.guests[guest.vmid].origin)
+                despite_lost_answers(partial(ha.take, self._api, guest.sid))
+                holds.pin(self._outage, self._ledger, guest, self._ledger.state.guests[guest.vmid].origin)
             self._require_idle(guest)
-            self._rewrite(rescue)
+            rewrite_config(self._machine, guest, {} if rescue.job else rescue.edits)
             if rescue.job:
                 self._restore(rescue, rescue.job)
             elif rescue.node != guest.node:
-                with writing(guest.config_file):
-                    self._machine.path(guest.config_file).rename(self._machine.path(_arrived(rescue).config_file))
+                move_config(self._machine, guest, rescue.node)
         if all(copy.kind == DISK for copy in rescue.sources.values()):
             # HA had only stranded it, so the volumes on its node are current
             with self._ledger.editing() as state:
@@ -137,35 +138,25 @@ class Mover:
 
     def _require_idle(self, guest: Guest) -> None:
         """Its node may have come back since the plan was made, and HA's last attempt may still be running."""
-        if not any(row["node"] == guest.node and row["status"] != "offline" for row in self._api.get("/nodes")):
+        if not ClusterView(self._api).is_online(guest.node):
             return
-        if not self._scene.view.is_online(guest.node):
+        if not self._outage.view.is_online(guest.node):
             raise ProxmoxError(f"{guest.node} has come back")
 
         def is_idle() -> tuple[bool, str]:
-            tasks = self._api.get(f"/nodes/{guest.node}/tasks", vmid=guest.vmid, source="active")
-            return not tasks, "a running task"
+            return not ClusterView(self._api).list_working_tasks(guest.node, vmid=guest.vmid), "a running task"
 
-        Deadline(self._scene.request.timeout).until(f"the tasks of {guest.title} to end", is_idle, interval=1)
+        Deadline(self._outage.request.timeout).until(f"the tasks of {guest.title} to end", is_idle, interval=1)
         if self._machine.lstat(guest.config_file) is None:
             raise ProxmoxError(f"it has left {guest.node} meanwhile. Run again")
-        if self._api.get(f"{guest.path}/status/current")["status"] != "stopped":
+        if ClusterView(self._api).read_status(guest).has_process:
             raise ProxmoxError(f"it runs on {guest.node}")
-
-    def _rewrite(self, rescue: Rescue) -> None:
-        file = rescue.guest.config_file
-        if (before := self._machine.read(file)) is None:
-            raise ProxmoxError(f"it has left {rescue.guest.node} meanwhile. Run again")
-        text = config_text.without_stale_lock(before)
-        if rescue.edits and not rescue.job:
-            text = config_text.edit(text, rescue.edits)
-        if text != before:
-            write(self._machine.path(file), text)
 
     def _restore(self, rescue: Rescue, job: Job) -> None:
         vmid, restorer = rescue.guest.vmid, self._session.restorer
+        self._require_room(rescue)
         job = replace(job, spared=self._check_surviving_volumes(rescue))
-        self._parking.park(rescue)
+        self._stash.park(rescue)
 
         def restore() -> Entry:
             begun = restorer.journal.read().restores.get(job.vmid)
@@ -179,63 +170,54 @@ class Mover:
         except ProxmoxError:
             # what is left of it otherwise is for the next run
             if job.vmid not in restorer.journal.read().restores:
-                self._parking.put_back(vmid)
+                self._stash.put_back(vmid)
             raise
-        self._parking.complete(vmid, entry)
+        self._stash.complete(vmid, entry)
+
+    def _require_room(self, rescue: Rescue) -> None:
+        """Others may have used the space since the plan was made."""
+        needs = Needs(rescue.guest.on(""), space=rescue.space)
+        for obstacle in list_obstacles(self._outage.view.fresh(), needs, rescue.node, ["maintenance", "HA rule"]):
+            if obstacle.is_certain or not self._outage.request.names(rescue.guest):
+                raise ProxmoxError(obstacle.text)
 
     def _check_surviving_volumes(self, rescue: Rescue) -> list[str]:
         """Return the volumes that outlast the restore. If a disk were missing, the backup's would silently take its name."""
-        config = self._scene.settings(rescue.guest)
+        config = self._outage.view.read_settings(rescue.guest)
         disks = {slot: disk for slot, disk in config.disks.items() if slot in rescue.surviving_slots}
-        if missing := Copies(self._scene).list_missing(rescue.guest, rescue.node, disks):
+        if missing := Copies(self._outage).list_missing(rescue.guest, rescue.node, disks):
             raise ProxmoxError(f"{rescue.node} does not have {listed([disks[slot].volume for slot in missing])}")
         spared = [config.disks_with_unused[slot].volume for slot in rescue.surviving_slots]
-        whole = self._scene.view.read_config_file(rescue.guest)
+        whole = self._outage.view.read_config_file(rescue.guest)
         for section in (whole.current, whole.pending, *whole.snapshots.values()):
             for disk in (*section.disks_with_memory_state.values(), *section.unused_disks.values()):
-                if disk.holds_data and self._scene.view.get_storage(disk.storage).is_shared:
+                if disk.holds_data and self._outage.view.get_storage(disk.storage).is_shared:
                     spared.append(disk.volume)
         return spared
 
     def _free_cloud_init_drive(self, job: Job) -> None:
         """The restore needs its fixed name. Proxmox writes that drive anew at each start (PVE/QemuServer/Cloudinit.pm)."""
         for volume in (volume for volume in job.saved.allocated if volume.cloud_init):
-            content = f"/nodes/{job.node}/storage/{job.layout.placed[volume.slot]}/content"
-            for row in self._api.get(content, vmid=job.vmid):
-                if CLOUD_INIT_VOLUME.search(row["volid"]):
-                    self._api.delete(f"{content}/{row['volid']}")
+            for stored in ClusterView(self._api).list_volumes(job.node, job.layout.placed[volume.slot], vmid=job.vmid):
+                if CLOUD_INIT_VOLUME.search(stored.id):
+                    replica_copies.delete(self._api, job.node, stored.id)
 
-    def _finish(self, rescue: Rescue, *, is_last: bool) -> None:
-        guest = _arrived(rescue)
-        affected = self._ledger.state.guests.get(guest.vmid)
-        if rescue.start:
-            with self._ledger.making(rescue.change("start")):
-                despite_lost_answers(partial(self._start, guest))
-        if affected and rescue.start:
+    def _start(self, rescue: Rescue) -> bool:
+        if rescue.failure:
+            return False
+        guest = rescue.guest.on(rescue.node)
+
+        def has_arrived() -> tuple[bool, None]:
+            return ClusterView(self._api).find_config(guest) is not None, None
+
+        with self._ledger.making(rescue.change("start")):
+            Deadline(_ARRIVAL_SECONDS).until(f"{guest.node} to see {guest.title}", has_arrived)
+            try:
+                power.start(self._api, guest)
+            except (ApiError, TaskError) as error:
+                raise ProxmoxError(f"it does not start on {guest.node}: {reason(error)}") from error
+        if affected := self._ledger.state.guests.get(guest.vmid):
             with self._ledger.editing():
                 affected.start = False
         self._hand_over(guest)
-        if rescue.start and not is_last:
-            with wait.idle():
-                time.sleep(self._order(rescue).up)
-
-    def _start(self, guest: Guest) -> None:
-        def has_arrived() -> tuple[bool, str]:
-            try:
-                status = self._api.get(f"{guest.path}/status/current")
-            except ApiError as error:
-                return False, reason(error)
-            return True, str(status["status"])
-
-        if Deadline(_ARRIVAL_SECONDS).until(f"{guest.node} to see {guest.title}", has_arrived) != "stopped":
-            return
-        try:
-            self._api.post(f"{guest.path}/status/start")
-        except (ApiError, TaskError) as error:
-            # the start of a killed run may have won
-            if has_arrived() != (True, "running"):
-                raise ProxmoxError(f"it does not start on {guest.node}: {reason(error)}") from error
-
-
-def _arrived(rescue: Rescue) -> Guest:
-    return replace(rescue.guest, node=rescue.node)
+        return True

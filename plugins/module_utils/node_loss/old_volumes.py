@@ -12,27 +12,25 @@ from functools import partial
 from ..core import wording
 from ..core.effects import Declared
 from ..core.errors import ProxmoxError
-from ..guests.cluster_view import Listing
 from ..guests.devices import CLOUD_INIT_VOLUME
 from ..guests.guest import Guest
 from ..guests.storages import Storage, StoredVolume
 from ..guests.volume_id import VolumeId
-from ..maintenance import homes
 from ..resources.backups.catalog import reason
 from .datasets import Datasets, choose_kept_name, name_of
 from .ledger import Ledger
-from .scene import Scene
+from .outage import Outage
 
 
 class OldVolumes:
-    def __init__(self, scene: Scene, ledger: Ledger, node: str) -> None:
-        self._scene, self._view, self._ledger, self._node = scene, scene.view, ledger, node
-        self._datasets = Datasets(scene.api)
+    def __init__(self, outage: Outage, ledger: Ledger, node: str) -> None:
+        self._outage, self._view, self._ledger, self._node = outage, outage.view, ledger, node
+        self._datasets = Datasets(outage.api)
 
     def set_aside(self, guest: Guest) -> None:
         """Put them out of the reach of the guest's replication jobs. Raises ProxmoxError."""
         for storage, volume in list(self._list_left_behind(guest)):
-            if storage.settings.get("type") == "zfspool":
+            if storage.type == "zfspool":
                 volume = self._set_dataset_aside(storage, volume)
             self._ledger.kept.setdefault(self._node, []).append(volume)
 
@@ -53,19 +51,19 @@ class OldVolumes:
 
     def free_cloud_init_drives(self) -> None:
         """A migration to the node needs their fixed names (PVE/QemuMigrate.pm). Proxmox writes such a drive at each start."""
-        for guest in self._scene.guests.values():
-            for disk in self._scene.settings(guest).disks.values():
+        for guest in self._outage.guests.values():
+            for disk in self._view.read_settings(guest).disks.values():
                 storage = self._view.get_storage(disk.storage)
-                if disk.is_cloud_init and storage.is_local and homes.has_storage(self._view, self._node, disk.storage):
+                if disk.is_cloud_init and storage.is_local and self._view.has_storage(self._node, disk.storage):
                     self._free_cloud_init_drive(guest, storage, disk.volume)
 
     def _free_cloud_init_drive(self, guest: Guest, storage: Storage, volume: str) -> None:
-        if self._is_in_use(storage, volume) or self._scene.is_being_changed(guest):
+        if self._is_in_use(storage, volume) or self._outage.is_being_changed(guest):
             return
         path = f"/nodes/{self._node}/storage/{storage.name}/content/{volume}"
         try:
             if any(found.id == volume for found in self._list_volumes(storage, guest)):
-                self._ledger.make(self._describe("free", volume), partial(self._scene.api.delete, path))
+                self._ledger.make(self._describe("free", volume), partial(self._outage.api.delete, path))
         except ProxmoxError as error:
             problem = f"{guest.title} may not migrate to {self._node}, because {volume} stays there: {reason(error)}"
             self._ledger.warn(problem, "Remove it there with 'pvesm free'")
@@ -75,17 +73,17 @@ class OldVolumes:
         return wording.entry(values, action, f"{volume} on {self._node}")
 
     def _list_volumes(self, storage: Storage, guest: Guest) -> list[StoredVolume]:
-        volumes = self._view.listings.get(Listing(self._node, storage.name, guest.kind.content)) or ()
+        volumes = self._view.list_volumes(self._node, storage.name, guest.kind.content)
         return [volume for volume in volumes if volume.vmid == guest.vmid]
 
     def _list_left_behind(self, guest: Guest) -> Iterator[tuple[Storage, str]]:
         """Two storages may show the same volume. It is listed once, under the storage that the guest uses."""
-        used = self._scene.settings(guest).list_data_storages()
+        used = self._view.read_settings(guest).list_data_storages()
         places = set()
         for storage in sorted(self._view.storages.values(), key=lambda storage: storage.name not in used):
             if not (storage.is_local and storage.takes(guest.kind) and storage.is_defined_for(self._node)):
                 continue
-            if not homes.has_storage(self._view, self._node, storage.name):
+            if not self._view.has_storage(self._node, storage.name):
                 if storage.name in used:
                     raise ProxmoxError(f"the storage {storage.name} is inactive")
                 continue
@@ -102,8 +100,8 @@ class OldVolumes:
         names = [f"{alias}:{volume.partition(':')[2]}" for alias in aliases]
         if pool := storage.settings.get("pool"):
             names.append(f"/{pool}/{name_of(volume)}")
-        for resident in self._scene.guests.values():
-            if resident.node == self._node and any(_mentions(self._scene.text(resident), name) for name in names):
+        for resident in self._outage.guests.values():
+            if resident.node == self._node and any(_mentions(self._view.read_file(resident), name) for name in names):
                 return True
         return False
 

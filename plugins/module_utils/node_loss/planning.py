@@ -10,11 +10,12 @@ A guest that would go on with less than that stays down, unless the user has nam
 from __future__ import annotations
 
 import uuid
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from dataclasses import replace
 from functools import cached_property
 
-from ..core.findings import listed
+from ..core.findings import Finding, listed
+from ..core.lost_node import advice
 from ..guests.config import Section
 from ..guests.guest import VM, Guest
 from ..lease.losses import Affected
@@ -23,10 +24,12 @@ from ..resources.backups.catalog import Backup, Catalog
 from ..resources.guests.placement import Placement
 from ..restores.planning import Job
 from ..restores.space import Layout, Space
+from ..view.cluster import ClusterView
+from ..view.fit import Obstacle, take_space
+from .candidates import Candidate, Candidates
 from .copies import DISK, Copies, Copy, list_data_disks
-from .offers import Offer, Offers
+from .outage import Outage, Request
 from .rescue import KEEP, MOVE, RESTORE, STAY, Rescue
-from .scene import Scene
 
 _NAME_IT = "To go on all the same, list it in the option guests"
 
@@ -34,12 +37,12 @@ _NAME_IT = "To go on all the same, list it in the option guests"
 class Planner:
     """Counts the memory and the space that the guests of one run take."""
 
-    def __init__(self, scene: Scene) -> None:
-        self._scene, self._view, self._request = scene, scene.view, scene.request
-        self._copies = Copies(scene)
-        self._catalog = Catalog(scene.api)
-        self._space = Space(scene.api, self._catalog)
-        self._free_memory = scene.count_free_memory()
+    def __init__(self, outage: Outage) -> None:
+        self._outage, self._view, self._request = outage, outage.view, outage.request
+        self._copies = Copies(outage)
+        self._catalog = Catalog(outage.view)
+        self._space = Space(self._catalog)
+        self._free_memory = {node.name: node.free_memory for node in outage.view.nodes.values() if node.memory}
 
     @cached_property
     def _placement(self) -> Placement:
@@ -50,72 +53,76 @@ class Planner:
 
     def plan(self, guest: Guest, start: bool, affected: Affected | None) -> Rescue:
         """C(affected): what an earlier run has recorded."""
-        config = self._scene.settings(guest)
-        if (lock := config.settings.get("lock")) in ("create", "destroyed"):
-            return Rescue(guest, STAY, guest.node, remarks=[f"It is incomplete (lock: {lock})"])
-        if self._scene.will_be_online(guest.node) and self.is_intact(guest):
+        config = self._view.read_settings(guest)
+        if config.lock in ("create", "destroyed") and not self._request.only_moves:
+            return Rescue(guest, STAY, guest.node, remarks=[f"It is incomplete (lock: {config.lock})"])
+        if self._outage.will_be_online(guest.node) and self.is_intact(guest):
             return Rescue(guest, KEEP, guest.node, dict.fromkeys(list_data_disks(config), Copy(DISK)), start=start)
-        offers = Offers(self._scene, self._copies, self._catalog, self._space, guest, affected)
-        if loss := self._describe_loss(guest, offers):
+        candidates = Candidates(self._outage, self._copies, self._catalog, self._space, guest, affected)
+        if loss := self._describe_loss(guest, candidates):
             return loss
-        best = offers.best
-        usable = [offer for offer in offers.all if offer.is_usable]
+        best = candidates.best
+        usable = [candidate for candidate in candidates.all if candidate.is_usable]
         if not usable:
-            remarks = best.obstacles or ["Its root file system is lost", *offers.doubts]
-            may_pass = bool(offers.doubts) or any(offer.may_become_usable for offer in offers.all)
+            remarks = best.obstacles or ["Its root file system is lost", *candidates.doubts]
+            may_pass = bool(candidates.doubts) or any(candidate.may_become_usable for candidate in candidates.all)
             return Rescue(guest, STAY, guest.node, lost=best.lost, remarks=remarks, may_pass=may_pass)
         chosen = self._choose(guest, config, usable)
-        doubts = offers.list_doubts(chosen)
+        doubts = candidates.list_doubts(chosen)
         if (doubts or chosen.lost) and not self._request.names(guest):
             remarks = [*doubts, _NAME_IT]
             return Rescue(guest, STAY, guest.node, lost=chosen.lost, remarks=remarks, may_pass=bool(doubts))
         rescue = Rescue(guest, MOVE, chosen.node, chosen.sources, chosen.lost, start, doubts)
-        if offers.choice.backup and chosen.needs_backup:
-            rescue.action, rescue.job = RESTORE, self._make_job(guest, chosen.node, offers.choice.backup)
-            rescue.backup_slots = offers.choice.match.slots
+        if candidates.choice.backup and chosen.needs_backup:
+            rescue.action, rescue.job = RESTORE, self._make_job(guest, chosen.node, candidates.choice.backup)
+            rescue.backup_slots, rescue.space = candidates.choice.match.slots, candidates.needs.space
+            if self._view.is_online(chosen.node):
+                take_space(self._view, candidates.needs, chosen.node)
             whole = self._view.read_config_file(guest)
             parts = {"snapshots": whole.snapshots, "pending changes": whole.pending.settings}
             rescue.remarks += [f"Its {name} are lost" for name, part in parts.items() if part]
             if twice := [slot for slot in rescue.surviving_slots if slot in rescue.backup_slots]:
                 rescue.remarks.append(f"The older {listed(twice)} of the backup becomes an unused volume")
         self._drop_leftovers(rescue, config)
+        self._note_drawbacks(rescue, chosen.drawbacks)
         self._take_memory(rescue, config)
         return rescue
 
     def find_loss(self, guest: Guest, affected: Affected | None) -> Rescue | None:
         """Return what becomes of a guest of which no copy is in reach."""
-        if not self._scene.has_local_volumes(guest):
+        if not self._outage.has_local_volumes(guest):
             return None
-        offers = Offers(self._scene, self._copies, self._catalog, self._space, guest, affected)
-        return self._describe_loss(guest, offers)
+        candidates = Candidates(self._outage, self._copies, self._catalog, self._space, guest, affected)
+        return self._describe_loss(guest, candidates)
 
-    def _describe_loss(self, guest: Guest, offers: Offers) -> Rescue | None:
-        if offers.best.sources or not offers.best.lost:
+    def _describe_loss(self, guest: Guest, candidates: Candidates) -> Rescue | None:
+        if candidates.best.sources or not candidates.best.lost:
             return None
-        doubts = [*offers.doubts, *offers.choice.list_doubts(0)]
-        if offers.choice.backup:
-            doubts.append(f"The {offers.choice.backup} has none of its volumes")
-        rescue = Rescue(guest, STAY, guest.node, lost=offers.best.lost)
+        doubts = [*candidates.doubts, *candidates.choice.list_doubts(0)]
+        if candidates.choice.backup:
+            doubts.append(f"The {candidates.choice.backup} has none of its volumes")
+        rescue = Rescue(guest, STAY, guest.node, lost=candidates.best.lost)
         if doubts:
             return replace(rescue, remarks=doubts, may_pass=True)
         return replace(rescue, remarks=["No copy of it has survived"], is_hopeless=True)
 
-    def _choose(self, guest: Guest, config: Section, usable: Collection[Offer]) -> Offer:
-        rank = max(offer.rank for offer in usable)
-        equal = {offer.node: offer for offer in usable if offer.rank == rank}
-        if guest.node in equal:
-            return equal[guest.node]
+    def _choose(self, guest: Guest, config: Section, usable: Collection[Candidate]) -> Candidate:
+        rank = max(candidate.rank for candidate in usable)
+        burden = min(candidate.burden for candidate in usable if candidate.rank == rank)
+        equal = {
+            candidate.node: candidate for candidate in usable if (candidate.rank, candidate.burden) == (rank, burden)
+        }
+        preferred = self._outage.machine.hostname if self._request.only_moves else guest.node
+        if preferred in equal:
+            return equal[preferred]
         full = [node for node in equal if self._free_memory.get(node, 0) < config.memory]
         # its job would have no target on the node of an outdated replica
-        targets = [job.target for job in self._copies.jobs if str(job.vmid) == guest.vmid]
-        avoided = full if len(full) < len(equal) and full else targets
-        return equal[self._placement.choose(config.memory, (), equal.__contains__, avoided) or min(equal)]
+        avoided = full if len(full) < len(equal) and full else self._view.list_job_targets(guest.vmid)
+        return equal[next(filter(equal.__contains__, self._placement.rank(config.memory, avoided)), min(equal))]
 
     def _make_job(self, guest: Guest, node: str, backup: Backup) -> Job:
         saved = self._catalog.saved(backup)
         layout = Layout.of(saved, self._request.storages)
-        if self._view.is_online(node):
-            self._space.take(node, backup, saved, layout)
         # if the node reboots in between, the guest must not start with the backup's settings
         return Job(int(guest.vmid), node, backup, saved, layout, start=False, settings={"onboot": False})
 
@@ -129,6 +136,8 @@ class Planner:
             else:
                 rescue.lost = [*rescue.lost, slot]
         rescue.sources = sources
+        if self._request.only_moves:
+            return
         if rescue.action == MOVE:
             rescue.edits |= dict.fromkeys(rescue.lost)
         for slot, disk in config.disks.items():
@@ -145,6 +154,14 @@ class Planner:
             rescue.edits |= dict.fromkeys(config_text.HIBERNATION)
             rescue.remarks.append("It was hibernated, and will boot anew")
 
+    def _note_drawbacks(self, rescue: Rescue, drawbacks: Iterable[Obstacle]) -> None:
+        for obstacle in drawbacks:
+            if obstacle.is_certain and rescue.start and not self._request.names(rescue.guest):
+                rescue.start, rescue.may_pass = False, True
+                rescue.remarks.append(f"It is not started, because {obstacle.text}. {_NAME_IT}")
+            else:
+                rescue.remarks.append(obstacle.text)
+
     def _take_memory(self, rescue: Rescue, config: Section) -> None:
         """The limit of a container reserves nothing."""
         self._placement.promise(rescue.node, config.memory)
@@ -155,3 +172,21 @@ class Planner:
             rescue.remarks.append(f"It is not started, because {rescue.node} has too little free memory. {_NAME_IT}")
         else:
             self._free_memory[rescue.node] -= config.memory
+
+
+def choose_homes(view: ClusterView, node: str, vmids: list[str]) -> tuple[dict[int, str], list[Finding]]:
+    """For the option C(recover) of M(baremetal.proxmox.node_remove), which only moves configurations."""
+    outage = Outage(view, Request([node], guests=vmids, only_moves=True))
+    homes, findings, planner = {}, [], Planner(outage)
+    for guest in outage.guests.values():
+        if guest.node != node or guest.vmid not in vmids or view.is_online(node):
+            continue
+        rescue = planner.plan(guest, False, None)
+        if rescue.action == MOVE and not rescue.lost:
+            homes[int(guest.vmid)] = rescue.node
+            if rescue.remarks or outage.has_local_volumes(guest):
+                findings.append(Finding("recover", str(rescue), warning=True))
+        else:
+            hint = f"Keep the disks of {node}. {advice(node)}, which also looks for backups"
+            findings.append(Finding("recover", str(replace(rescue, action=STAY, node=node)), hint))
+    return homes, findings

@@ -9,42 +9,42 @@ from __future__ import annotations
 import contextlib
 from functools import cache, partial
 
+from ..control import ha
 from ..core import wording
 from ..core.errors import ApiError, ProxmoxError, Timeout
 from ..core.findings import listed
 from ..core.lost_node import advice
-from ..core.wait import Deadline
+from ..core.wait import Deadline, despite_lost_answers
 from ..guests.guest import Guest
 from ..lease.losses import Affected, Pin
 from ..resources.backups.catalog import reason
 from ..resources.replication import runs
-from ..resources.replication.job_state import Job
-from . import ha_guests
+from ..view.replication import Job
 from .copies import Copies
-from .ledger import Ledger, despite_lost_answers
+from .ledger import Ledger
 from .old_volumes import OldVolumes
-from .scene import Scene
+from .outage import Outage
 
 
 class Release:
-    def __init__(self, scene: Scene, ledger: Ledger) -> None:
-        self._scene, self._ledger = scene, ledger
-        self._api, self._view, self._state = scene.api, scene.view, ledger.state
-        self._copies = Copies(scene)
-        self._old_volumes = cache(partial(OldVolumes, scene, ledger))
+    def __init__(self, outage: Outage, ledger: Ledger) -> None:
+        self._outage, self._ledger = outage, ledger
+        self._api, self._view, self._state = outage.api, outage.view, ledger.state
+        self._copies = Copies(outage)
+        self._old_volumes = cache(partial(OldVolumes, outage, ledger))
 
     def run(self) -> None:
-        nodes = list(self._scene.request.nodes)
+        nodes = list(self._outage.request.nodes)
         # recover.yml runs on another member, so the last one could never be released
-        if len(self._scene.members) == 1:
-            nodes += self._scene.members.intersection(self._state.rejoining).difference(nodes)
+        if len(self._outage.members) == 1:
+            nodes += self._outage.members.intersection(self._state.rejoining).difference(nodes)
         for node in filter(self._view.is_online, nodes):
             self._old_volumes(node).free_cloud_init_drives()
         for vmid, affected in list(self._state.guests.items()):
             if not affected.parked and {affected.origin, *affected.outdated}.intersection(nodes):
-                self._release_guest(self._scene.guests.get(vmid), affected)
+                self._release_guest(self._outage.guests.get(vmid), affected)
         for node in nodes:
-            is_gone = node not in self._scene.members
+            is_gone = node not in self._outage.members
             if node in self._state.rejoining and (is_gone or (self._view.is_online(node) and self._is_ready(node))):
                 self._release_node(node)
         self._forget_released_guests()
@@ -68,13 +68,13 @@ class Release:
         if guest and guest.node in affected.outdated:
             self._note_failover(guest, affected)
         for node in list(affected.outdated):
-            if guest is None or node not in self._scene.members or self._set_aside(guest, node):
+            if guest is None or node not in self._outage.members or self._set_aside(guest, node):
                 with self._ledger.editing():
                     affected.outdated.remove(node)
         if not affected.jobs:
             return
         # only the guest's node knows the target of a job that Proxmox has yet to turn around
-        targets = {job.id: job.target for job in self._scene.list_jobs_on(guest.node)} if guest else {}
+        targets = {job.id: job.target for job in self._outage.list_jobs_on(guest.node)} if guest else {}
         for job_id in [job_id for job_id in affected.jobs if targets.get(job_id) not in affected.outdated]:
             if job_id in targets:
                 change = wording.item("resume", job_id, kind="replication job")
@@ -84,9 +84,9 @@ class Release:
 
     def _note_failover(self, guest: Guest, affected: Affected) -> None:
         """HA may have put the guest back on its old volumes. The node that it came from then has all that it wrote since."""
-        if not any(str(job.vmid) == guest.vmid for job in self._copies.jobs):
+        if not self._view.list_jobs(guest.vmid):
             return
-        for job in self._scene.list_jobs_on(guest.node):
+        for job in self._outage.list_jobs_on(guest.node):
             if str(job.vmid) == guest.vmid and not job.synced:
                 with self._ledger.editing():
                     affected.outdated = sorted({*affected.outdated, job.target})
@@ -113,8 +113,8 @@ class Release:
             if node in guest.outdated or (guest.origin == node and (guest.parked or guest.ha_state)):
                 return False
         is_held = any(pin.node == node for pin in self._state.pins)
-        managed = (guest for guest in self._scene.guests.values() if self._scene.ha_resource(guest))
-        needed = {name for guest in managed for name in self._scene.settings(guest).list_data_storages()}
+        managed = (guest for guest in self._outage.guests.values() if guest.sid in self._view.ha_resources)
+        needed = {name for guest in managed for name in self._view.read_settings(guest).list_data_storages()}
         if is_held and (inactive := sorted(name for name in needed if self._view.is_inactive(node, name))):
             problem = f"HA keeps its guests away from {node}, because {listed(inactive)} is inactive there"
             self._ledger.warn(problem, "Repair that, and run again")
@@ -127,13 +127,11 @@ class Release:
 
     def _list_lagging_jobs(self, node: str) -> dict[str, tuple[str, Job]]:
         """Return the jobs that lead to a node or begin there, and have no success to show, each with its source."""
-        rows = self._api.get(runs.PATH)
-        guests = [
-            self._scene.guests.get(str(row["guest"])) for row in rows if node in (row["target"], row.get("source"))
-        ]
+        view = self._view.fresh()
+        guests = [self._outage.guests.get(str(job.vmid)) for job in view.jobs if node in (job.target, job.source)]
         found = {}
         for source in sorted({guest.node for guest in guests if guest and self._view.is_online(guest.node)}):
-            for job in runs.on_node(self._api, source):
+            for job in view.list_jobs_on(source):
                 if node in (source, job.target) and job.enabled and (job.failures or not job.synced):
                     found[job.id] = source, job
         return found
@@ -154,7 +152,7 @@ class Release:
 
         if lagging:
             with contextlib.suppress(Timeout):
-                Deadline(self._scene.request.timeout).until("the replication", have_run, interval=3)
+                Deadline(self._outage.request.timeout).until("the replication", have_run, interval=3)
         return sorted(lagging)
 
     def _release_node(self, node: str) -> None:
@@ -177,10 +175,10 @@ class Release:
 
     def _waits(self, vmid: str) -> bool:
         """Return whether a later run has to start a guest."""
-        guest = self._scene.guests.get(vmid)
-        if guest is None or not self._state.guests[vmid].start or self._scene.ha_resource(guest):
+        guest = self._outage.guests.get(vmid)
+        if guest is None or not self._state.guests[vmid].start or guest.sid in self._view.ha_resources:
             return False
-        return not (self._view.is_online(guest.node) and self._view.running.get(guest.path))
+        return not (self._view.is_online(guest.node) and self._view.read_status(guest).is_running)
 
     def _unpin(self, pin: Pin) -> bool:
         collection, _slash, name = pin.path.rpartition("/")
@@ -189,7 +187,7 @@ class Release:
         if not exists:
             return True
         settings: dict[str, object] = {"delete": pin.setting} if pin.before is None else {pin.setting: pin.before}
-        if self._ledger.make(wording.item("resume", subject), partial(ha_guests.change, self._api, pin.path, settings)):
+        if self._ledger.make(wording.item("resume", subject), partial(ha.change, self._api, pin.path, settings)):
             return True
         self._ledger.warn(
             f"the {subject} stays off, because that guest is in the HA state error", "Repair it, and run again"

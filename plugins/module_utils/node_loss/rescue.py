@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 
 from ..core import wording
 from ..core.effects import MOVES_DATA, Declared
+from ..core.errors import ProxmoxError
 from ..core.findings import listed
 from ..guests.guest import Guest
 from ..restores.planning import Job
@@ -43,6 +44,10 @@ class Rescue:
     job: Job | None = None
     backup_slots: Mapping[str, str] = field(default_factory=dict)
     edits: dict[str, str | None] = field(default_factory=dict)
+    space: Mapping[str, tuple[int, int]] = field(default_factory=dict)
+
+    def fail(self, error: ProxmoxError) -> None:
+        self.failure = error.message.rstrip(".").removeprefix(f"{self.guest.title} ")
 
     @property
     def oldest(self) -> Copy | None:

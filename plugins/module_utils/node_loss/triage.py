@@ -12,75 +12,75 @@ from dataclasses import replace
 from ..guests.guest import Guest
 from ..lease.losses import Affected
 from .ledger import Ledger
+from .outage import Outage
 from .planning import Planner
 from .rescue import LEAVE_TO_HA, STAY, Rescue
-from .scene import Scene
 
 
 class Triage:
     """C(unproven): by VMID, why a guest's images may still be in use."""
 
-    def __init__(self, scene: Scene, ledger: Ledger, unproven: Mapping[str, str]) -> None:
-        self._scene, self._ledger, self._unproven = scene, ledger, unproven
-        self._request, self._planner = scene.request, Planner(scene)
+    def __init__(self, outage: Outage, ledger: Ledger, unproven: Mapping[str, str]) -> None:
+        self._outage, self._ledger, self._unproven = outage, ledger, unproven
+        self._request, self._planner = outage.request, Planner(outage)
 
     def plan(self, vmids: Collection[str]) -> Iterator[Rescue]:
         """The largest guests choose their nodes first."""
-        scene = self._scene
-        guests = [guest for guest in scene.guests.values() if guest.vmid in vmids]
-        for guest in sorted(guests, key=lambda guest: (-scene.settings(guest).memory, int(guest.vmid))):
+        outage = self._outage
+        guests = [guest for guest in outage.guests.values() if guest.vmid in vmids]
+        for guest in sorted(guests, key=lambda guest: (-outage.view.read_settings(guest).memory, int(guest.vmid))):
             if self._needs_help(guest):
                 yield self._decide(guest)
 
     def _needs_help(self, guest: Guest) -> bool:
-        scene, state = self._scene, self._ledger.state
-        if not scene.view.is_online(guest.node):
+        outage, state = self._outage, self._ledger.state
+        if not outage.view.is_online(guest.node):
             return guest.node in self._request.nodes
         affected = state.guests.get(guest.vmid)
         if affected and affected.origin not in self._request.nodes:
             affected = None
         if affected and affected.ha_state:
             return True
-        is_managed = scene.requested_state(guest) in ("started", "stopped")
+        is_managed = outage.view.get_requested_state(guest.sid) in ("started", "stopped")
         is_waiting = affected and (state.rejoining.get(guest.node) or (affected.start and not is_managed))
-        is_suspect = (is_managed or guest.node in self._request.nodes) and not scene.is_being_changed(guest)
+        is_suspect = (is_managed or guest.node in self._request.nodes) and not outage.is_being_changed(guest)
         if not (is_waiting or (is_suspect and not self._planner.is_intact(guest))):
             return False
         # the cluster's list still has the status that the old node of a moved guest has reported
-        is_running = scene.view.running.get(guest.path)
+        is_running = outage.view.read_status(guest).is_running
         if is_running and affected:
             with self._ledger.editing():
                 affected.start = False
         return not is_running
 
     def _decide(self, guest: Guest) -> Rescue:
-        scene, affected = self._scene, self._ledger.state.guests.get(guest.vmid)
-        is_off = not scene.will_be_online(guest.node)
-        if is_off and scene.will_ha_recover(guest) and not (affected and affected.ha_state):
+        outage, affected = self._outage, self._ledger.state.guests.get(guest.vmid)
+        is_off = not outage.will_be_online(guest.node)
+        if is_off and outage.will_ha_recover(guest) and not (affected and affected.ha_state):
             return self._leave_to_ha(guest, affected)
         if not self._request.selects(guest):
             return Rescue(guest, STAY, guest.node, remarks=["It was left out"])
         if is_off and guest.vmid in self._unproven:
             return Rescue(guest, STAY, guest.node, remarks=[self._unproven[guest.vmid]], may_pass=True)
-        start = scene.requested_state(guest) == "started" or bool(affected and affected.start)
-        start = start and not scene.settings(guest).is_template
+        start = outage.view.get_requested_state(guest.sid) == "started" or bool(affected and affected.start)
+        start = start and not outage.view.read_settings(guest).is_template
         rescue = self._planner.plan(guest, start, affected)
         if affected and affected.start is None and rescue.action != STAY and not rescue.start:
             rescue.remarks.append("Nothing tells whether it was running")
         return rescue
 
     def _leave_to_ha(self, guest: Guest, affected: Affected | None) -> Rescue:
-        scene, loss = self._scene, self._planner.find_loss(guest, affected)
-        if scene.ha_status.get("disarm"):
+        outage, loss = self._outage, self._planner.find_loss(guest, affected)
+        if outage.view.ha_status.is_disarmed:
             remark = "HA is disarmed. Run 'ha-manager crm-command arm-ha'"
             return loss or Rescue(guest, STAY, guest.node, remarks=[remark], may_pass=True)
-        rules = {scene.find_forbidding_rule(guest, node) for node in scene.list_hosts()}
+        rules = {outage.view.find_forbidding_rule(guest.sid, node) for node in outage.list_hosts()}
         if all(rules):
             return loss or Rescue(guest, STAY, guest.node, remarks=[f"T{min(rules)[1:]} allows no other node"])
         if loss:
             # the manager moves its configuration all the same
             return replace(loss, action=LEAVE_TO_HA)
         rescue = Rescue(guest, LEAVE_TO_HA, guest.node)
-        if scene.has_local_volumes(guest):
+        if outage.has_local_volumes(guest):
             rescue.remarks.append("If HA puts it on a node without its disks, it is rescued from there")
         return rescue

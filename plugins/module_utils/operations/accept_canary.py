@@ -23,6 +23,7 @@ from ..core.operation import Result
 from ..lease.lock import held
 from ..node.machine import Machine
 from ..restores.session import SPARE_VMID
+from ..view.cluster import ClusterView
 from .on_cluster import OnCluster
 
 _ACTIONS = ("create", "start", "migrate", "backup", "restore", "protect")
@@ -66,7 +67,7 @@ class AcceptCanary(OnCluster):
 
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
         params = module.params
-        nodes = [row["node"] for row in api.get("/nodes")]
+        nodes = ClusterView(api).nodes
         if params["node"] is not None and params["node"] not in nodes:
             raise InputError(f"node: {missing('node', params['node'], nodes)}.")
         for option in (name for name in ("storage", "bridge") if params[name] is not None):

@@ -16,7 +16,7 @@ from ..ceph.connection import Ceph
 from ..core.operation import Operation, Result
 from ..node import shutdown_record
 from ..node.machine import Machine, require_root
-from ..power.start import Start
+from ..power.start import ClusterStart
 from ..power.stop import Stop
 from ..resources.run import not_installed
 
@@ -44,7 +44,7 @@ class ClusterPower(Operation):
         with contextlib.closing(Api(Client.local(reads=reads), ceph)) as api:
             if not api.installed:
                 raise not_installed(api)
-            return Stop(module, api, machine, ceph).run() if stops else Start(module, api, machine, ceph).run()
+            return Stop(module, api, machine, ceph).run() if stops else ClusterStart(module, api, machine, ceph).run()
 
     documentation = """
 short_description: Stop all guests of a cluster for a shutdown, and start them again

@@ -13,6 +13,7 @@ from ..ceph.connection import Ceph
 from ..core.operation import Result
 from ..maintenance.removal import ARGUMENTS, converge
 from ..node.machine import Machine
+from ..node_loss.planning import choose_homes
 from .on_cluster import OnCluster
 
 
@@ -21,7 +22,7 @@ class NodeRemove(OnCluster):
     arguments = ARGUMENTS
 
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
-        return converge(module, api, machine, ceph)
+        return converge(module, api, machine, ceph, choose_homes)
 
     documentation = """
 short_description: Remove a node from its cluster
@@ -46,11 +47,10 @@ options:
   recover:
     description:
       - Guests of a dead node to keep, by VMID. They are not started.
-      - A guest whose disks are all on shared storages moves to this node, or to another one if this node lacks them. A lock
-        that a task on the dead node has left is removed.
-      - A replicated guest moves to a node that has replicas of all its local disks, this one if possible. It loses what it wrote
-        after the last replication. With several replicas, run the module on the node with the latest one. Those of disabled jobs
-        are only used if there is no other job.
+      - A guest whose disks are all on shared storages moves to this node, or to another one if this node lacks something
+        that the guest needs. A lock that a task on the dead node has left is removed.
+      - A replicated guest moves to the node that has the latest replicas of all its local disks. It loses what it wrote after
+        the last replication.
       - A guest with a path or a PCI address of the dead node is refused, unless the path has C(shared=1).
   ceph:
     description:

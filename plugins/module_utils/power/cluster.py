@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ..api.connection import Api
@@ -18,16 +18,22 @@ from ..core.errors import ProxmoxError
 from ..core.options import Options
 from ..core.wait import Deadline
 from ..gate.arming import Arming
+from ..guests.guest import Guest
 from ..lease import lock
 from ..lease.record import Record
 from ..node.machine import Machine
 from ..node.shutdown_record import SHUTDOWN, Shutdown
+from ..view.cluster import ClusterView
 
 # Flags are the administrator's business, or ours
 _FLAGS = ("OSDMAP_FLAGS", "OSD_FLAGS")
 
 
-class Cluster:
+def describe(guest: Guest) -> str:
+    return f"guest {guest.vmid} ({guest.name}) on {guest.node}"
+
+
+class PowerChange:
     def __init__(self, module: Options, api: Api, machine: Machine, ceph: Ceph | None) -> None:
         self.module, self.params, self.api, self.machine, self.ceph = module, module.params, api, machine, ceph
         self.arming = Arming(api, Record(machine))
@@ -50,15 +56,17 @@ class Cluster:
             error.fields |= {"changed": self.real and bool(self.changes), "changes": self.changes}
             raise
 
-    def members(self) -> tuple[str, dict[str, bool]]:
-        """The name of the cluster, or of a node without one, and whether each node is online."""
-        rows = self.api.get("/cluster/status")
-        nodes = {str(row["name"]): bool(row.get("online")) for row in rows if row["type"] == "node"}
-        name = next((str(row["name"]) for row in rows if row["type"] == "cluster"), self.machine.hostname)
-        return name, dict(sorted(nodes.items()))
+    def look(self) -> ClusterView:
+        return ClusterView(self.api, self.machine)
 
-    def ha_states(self) -> dict[str, str]:
-        return {row["sid"]: row.get("state", "started") for row in self.api.get("/cluster/ha/resources")}
+    def list_guests(self, view: ClusterView, nodes: Iterable[str]) -> list[Guest]:
+        return sorted(
+            (guest for node in nodes for guest in view.list_guests_on(node)), key=lambda guest: int(guest.vmid)
+        )
+
+    def note(self, action: str, guests: Iterable[Guest]) -> None:
+        for guest in guests:
+            self.changes.append(wording.guest({"action": action, "vmid": int(guest.vmid), "name": guest.name}, action))
 
     def set_ha(self, sid: str, state: str) -> None:
         if self.real:

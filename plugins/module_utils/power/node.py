@@ -23,7 +23,7 @@ from ..node import commands, shutdown_record
 from ..node.files import write
 from ..node.machine import Machine
 from ..node.shutdown_record import SHUTDOWN
-from . import guests
+from ..view.cluster import ClusterView
 
 # A unit that is skipped would not stop the guests at the next shutdown either, so only its command changes
 HOLD = "/etc/systemd/system/pve-guests.service.d/baremetal-proxmox-shutdown.conf"
@@ -101,7 +101,7 @@ class Node:
         if not (record and record.stopped):
             raise InputError(f"{name}: its cluster has not been stopped.", hint="Run shutdown.yml for that cluster.")
         with contextlib.closing(self.connect()) as api:
-            if running := [one.vmid for one in guests.read(api, [name]) if one.running]:
+            if running := [one.vmid for one in ClusterView(api).list_guests_on(name) if one.status != "stopped"]:
                 hint = "Run shutdown.yml again. Without quorum, shut them down yourself first."
                 raise InputError(f"{name}: guests are running: {listed(running)}.", hint=hint)
 

@@ -7,19 +7,23 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from typing import Any
 
+from ..control import power
+from ..control.start_order import Start, group_by_order, start_in_order
 from ..core import wording
 from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import listed
+from ..guests.guest import BACKUP_LOCK
 from ..lease.record import Record
 from ..node import shutdown_record
 from ..node.shutdown_record import SHUTDOWN, Shutdown
-from . import guests
-from .cluster import Cluster
+from ..resources.backups.catalog import reason
+from .cluster import PowerChange, describe
 
 
-class Start(Cluster):
+class ClusterStart(PowerChange):
     def run(self) -> dict[str, Any]:
         online = self._until_ready()
         if not shutdown_record.is_open(self.machine):
@@ -32,8 +36,7 @@ class Start(Cluster):
 
     def _until_ready(self) -> list[str]:
         def complete() -> tuple[bool, str]:
-            nodes = self.members()[1]
-            missing = [node for node in nodes if not nodes[node] and node not in self.params["offline"]]
+            missing = [node for node in self.look().list_absent_members() if node not in self.params["offline"]]
             quorate = Record(self.machine).writable
             return quorate and not missing, f"offline: {listed(missing)}" if missing else "no quorum"
 
@@ -47,7 +50,7 @@ class Start(Cluster):
             if self.real:
                 raise
             self.module.warn(str(error))
-        return [node for node, online in self.members()[1].items() if online]
+        return sorted(self.look().addresses)
 
     def _undo(self, record: Shutdown, online: Sequence[str]) -> None:
         record.stopped = False
@@ -73,25 +76,26 @@ class Start(Cluster):
 
     def _start_guests(self, record: Shutdown, online: Sequence[str]) -> list[str]:
         """Like a node that boots, it goes on after a guest that fails."""
-        wanted = set(record.guests) - set(self.params["skip"])
-        found = [one for one in guests.read(self.api, online, wanted) if one.vmid in wanted]
-        failed = self._stranded(record, wanted - {one.vmid for one in found})
-        groups = guests.in_order(one for one in found if not one.running or one.lock == "backup")
-        for group in groups:
-            failed |= guests.start(self.api, group, self.params["patience"]) if self.real else {}
-            started = [one for one in group if one.vmid not in failed]
-            self.changes += [one.change("start") for one in started]
-            if self.real and group is not groups[-1]:
-                guests.delay(started)
-        record.guests = sorted(failed)
+        view, wanted = self.look(), {str(vmid) for vmid in record.guests if vmid not in self.params["skip"]}
+        starts, failed = [], {}
+        for guest in self.list_guests(view, online):
+            if guest.vmid in wanted and (guest.status == "stopped" or guest.lock == BACKUP_LOCK):
+                work = partial(power.start, self.api, guest, self.params["patience"])
+                starts.append(Start(guest, view.read_config(guest, current=True).startup, work))
+            wanted.discard(guest.vmid)
+        # HA recovers its own guests, and those that are not listed have been removed
+        for guest in view.guests.values() if wanted else ():
+            if guest.vmid in wanted and guest.sid not in record.ha:
+                failed[guest.vmid] = f"guest {guest.vmid}: {guest.node} is offline"
+        failures = start_in_order(self.api, starts).failures if self.real else {}
+        for guest in (start.guest for group in group_by_order(starts) for start in group):
+            if guest.vmid in failures:
+                failed[guest.vmid] = f"{describe(guest)}: {reason(failures[guest.vmid])}"
+            else:
+                self.note("start", [guest])
+        record.guests = sorted(map(int, failed))
         self.save(record)
         return list(failed.values())
-
-    def _stranded(self, record: Shutdown, vmids: set[int]) -> dict[int, str]:
-        """Those on nodes that are off, unless HA will recover them. The others have been removed."""
-        rows = self.api.get("/cluster/resources", type="vm") if vmids else []
-        left = vmids - {int(sid.partition(":")[2]) for sid in record.ha}
-        return {row["vmid"]: f"guest {row['vmid']}: {row['node']} is offline" for row in rows if row["vmid"] in left}
 
     def _restore_ha(self, record: Shutdown) -> None:
         """After the guests, which HA would start in any order. A state that somebody has set since then stays."""
@@ -99,9 +103,9 @@ class Start(Cluster):
             if self.real:
                 self.arming.arm(self.patience())
             self.changes.append(wording.item("arm", "HA"))
-        states = self.ha_states()
+        view = self.look()
         for sid, state in sorted(record.ha.items()):
-            if states.get(sid) == "ignored":
+            if view.get_requested_state(sid) == "ignored":
                 self.set_ha(sid, "stopped" if int(sid.partition(":")[2]) in self.params["skip"] else state)
         record.ha = {}
         self.save(record)

@@ -10,36 +10,41 @@ boots late even for stopped resources (next_state_stopped in PVE/HA/Manager.pm).
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ..ceph.sparing import Daemons
+from ..control.ha import await_release
+from ..control.start_order import Start, group_by_order, shut_down_together
 from ..core import wording
 from ..core.changes import judge
 from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import Finding, listed, show
 from ..core.wait import Deadline
 from ..gate import checks
-from ..lease.away import in_maintenance
+from ..guests.guest import VM
+from ..guests.values import get_text
 from ..lease.record import Record
 from ..node import ceph_record
 from ..node.shutdown_record import SHUTDOWN, Shutdown
-from ..resources.guests.settling import MOVING
-from . import controller, guests
-from .cluster import Cluster
-from .guests import Guest
+from ..view.cluster import ClusterView
+from ..view.ha import MOVING
+from . import controller
+from .cluster import PowerChange, describe
 
 _UNSETTLED = ("error", "fence", "recovery", *MOVING)
 _FORCE = "add its VMID to pve_power_force to turn it off without a shutdown"
 # Ceph warns for some seconds whenever its autoscaler or balancer moves a placement group
 _MOMENT = 20
+# For these, Proxmox refuses a shutdown (vm_is_paused in PVE/QemuServer.pm)
+_PAUSED = ("paused", "prelaunch", "suspended")
 
 
-class Stop(Cluster):
+class Stop(PowerChange):
     def run(self) -> dict[str, Any]:
-        name, nodes = self.members()
-        online, record = [node for node in nodes if nodes[node]], SHUTDOWN.find(self.machine)
-        judge(self.module, self._confirmation(name))
+        view, record = self.look(), SHUTDOWN.find(self.machine)
+        online, absent = sorted(view.addresses), view.list_absent_members()
+        judge(self.module, self._confirmation(view.name))
         if not Record(self.machine).writable:
             if record and record.stopped:
                 # an interrupted run has turned the other nodes off
@@ -49,22 +54,25 @@ class Stop(Cluster):
         with self.locked("shutdown"):
             record = SHUTDOWN.find(self.machine)
             # an interrupted run has turned nodes off, which explains an unhealthy Ceph
-            finishing = bool(record and record.stopped and nodes.keys() - {*online, *self.params["offline"]})
+            finishing = bool(record and record.stopped and set(absent) - set(self.params["offline"]))
             ceph_record.require_finished(self.machine)
             # first, because guests may start during its wait
             unhealthy = [] if finishing else list(self._ceph())
             busy = list(self._tasks(online, self.patience() if record else Deadline(0)))
-            found = guests.read(self.api, online)
-            running = [one for one in found if one.running]
-            problems = [*self._nodes(nodes, finishing), *busy, *self._guests(found), *self._ha()]
+            view = self.look()
+            problems = [
+                *self._nodes(view, online, absent, finishing),
+                *busy,
+                *self._guests(view, online),
+                *self._ha(view),
+            ]
             judge(self.module, [*problems, *unhealthy])
             record = record or Shutdown()
-            record.guests = sorted({*record.guests, *(one.vmid for one in running)})
+            running = self._note_running(view, online, record)
             self._release_ha(record)
             if self.real and record.ha:
                 # until its release, the HA manager may have started or moved a guest
-                running = [one for one in guests.read(self.api, online) if one.running]
-                record.guests = sorted({*record.guests, *(one.vmid for one in running)})
+                running = self._note_running(self.look(), online, record)
                 self.save(record)
             self._stop_guests(running)
             if self.ceph and not finishing:
@@ -82,18 +90,20 @@ class Stop(Cluster):
             problem = f"expected the name of the cluster, {show(name)}, found {show(given or '')}"
             yield Finding("pve_power_confirm", problem, host=self.machine.hostname)
 
-    def _nodes(self, nodes: Mapping[str, bool], finishing: bool) -> Iterator[Finding]:
+    def _nodes(
+        self, view: ClusterView, online: Sequence[str], absent: Sequence[str], finishing: bool
+    ) -> Iterator[Finding]:
         expected = self.params["nodes"]
-        for node, online in nodes.items():
-            if online and expected is not None and node not in expected:
+        for node in sorted([*online, *absent]):
+            if node in online and expected is not None and node not in expected:
                 yield Finding("", f"{node} is online, but this run cannot reach it, so it would stay on")
-            elif not (online or finishing or node in self.params["offline"]):
+            elif not (node in online or finishing or node in self.params["offline"]):
                 yield Finding("", f"{node} is offline", "If it is off, add it to pve_power_offline")
-        for node in sorted(set(expected or ()) - {node for node in nodes if nodes[node] or finishing}):
+        for node in sorted(set(expected or ()).difference(online, absent if finishing else ())):
             yield Finding("", f"{node} is on, but is not an online member of this cluster")
-        for node, why in in_maintenance(self.api, self.machine).items():
-            if nodes.get(node) and not finishing:
-                yield Finding("", f"{node} is in maintenance ({why})", "End that first")
+        for node in online:
+            if (text := view.describe_maintenance(node)) and not finishing:
+                yield Finding("", text, "End that first")
 
     def _tasks(self, online: Sequence[str], deadline: Deadline) -> Iterator[Finding]:
         for node in online:
@@ -102,28 +112,33 @@ class Stop(Cluster):
             except Timeout as error:
                 yield Finding("", f"{node} has running tasks: {error.last_seen}", "Wait for them, or stop them")
 
-    def _guests(self, found: Sequence[Guest]) -> Iterator[Finding]:
+    def _guests(self, view: ClusterView, online: Sequence[str]) -> Iterator[Finding]:
         lifelines = {*(mac.lower() for mac in self.params["controller_macs"]), *controller.next_hop(self.machine)}
-        for one in found:
+        for guest in self.list_guests(view, online):
+            is_on, name = guest.status != "stopped", describe(guest)
+            is_asked = int(guest.vmid) not in self.params["force"]
             # a hibernated VM stays as it is
-            if one.lock and (one.running or one.lock != "suspended"):
-                yield Finding("", f"{one} is locked ({one.lock})", "Wait for its task, or unlock it")
-            elif one.running and one.vmid not in self.params["force"] and guests.is_paused(self.api, one):
-                yield Finding("", f"{one} is paused, and cannot shut down", f"Resume or hibernate it, or {_FORCE}")
-            if one.macs & lifelines:
+            if guest.lock and (is_on or guest.lock != "suspended"):
+                yield Finding("", f"{name} is locked ({guest.lock})", "Wait for its task, or unlock it")
+            elif is_on and is_asked and guest.kind is VM and view.read_status(guest).detail in _PAUSED:
+                yield Finding("", f"{name} is paused, and cannot shut down", f"Resume or hibernate it, or {_FORCE}")
+            if is_on and any(
+                nic.mac_address.lower() in lifelines for nic in view.read_config(guest, current=True).nics.values()
+            ):
                 hint = "Run the playbook on a machine that reaches the nodes without any guest"
-                yield Finding("", f"{one} is the controller, or carries its connection", hint)
+                yield Finding("", f"{name} is the controller, or carries its connection", hint)
 
-    def _services(self) -> dict[str, Any]:
-        status = self.api.get("/cluster/ha/status/manager_status")["manager_status"]
-        # while HA is disarmed, the manager does not follow the configuration
-        return {} if status.get("disarm") else dict(status.get("service_status") or {})
+    def _note_running(self, view: ClusterView, online: Sequence[str], record: Shutdown) -> list[Start]:
+        running = [guest for guest in self.list_guests(view, online) if guest.status != "stopped"]
+        record.guests = sorted({*record.guests, *(int(guest.vmid) for guest in running)})
+        return [Start(guest, view.read_config(guest, current=True).startup) for guest in running]
 
-    def _ha(self) -> Iterator[Finding]:
-        for sid, service in sorted(self._services().items()):
-            if service["state"] in _UNSETTLED:
+    def _ha(self, view: ClusterView) -> Iterator[Finding]:
+        """While HA is disarmed, the manager does not follow the configuration."""
+        for sid, service in view.ha_status.services.items():
+            if service.state in _UNSETTLED and not view.ha_status.is_disarmed:
                 hint = "Wait for HA, or disable the resource if it has failed"
-                yield Finding("", f"HA resource {sid} is in state {service['state']}", hint)
+                yield Finding("", f"HA resource {sid} is in state {service.state}", hint)
 
     def _ceph(self) -> Iterator[Finding]:
         try:
@@ -137,31 +152,29 @@ class Stop(Cluster):
 
     def _release_ha(self, record: Shutdown) -> None:
         """Open watchdogs would reset the last nodes when they lose quorum."""
-        managed = {sid: state for sid, state in self.ha_states().items() if state not in ("ignored", "disabled")}
+        states = {sid: get_text(row, "state") or "started" for sid, row in self.look().ha_resources.items()}
+        managed = {sid: state for sid, state in states.items() if state not in ("ignored", "disabled")}
         record.ha |= managed
         self.save(record)
         for sid in sorted(managed):
             self.set_ha(sid, "ignored")
         fences = self.arming.fences()
         if self.real:
-
-            def released() -> tuple[bool, str]:
-                left = sorted(record.ha.keys() & self._services().keys())
-                return not left, listed(left)
-
-            self.patience().until("the HA manager to release its resources", released, interval=1)
+            await_release(self.api, self.patience(), record.ha)
             self.arming.disarm(self.patience())
         if fences:
             self.changes.append(wording.item("disarm", "HA"))
 
-    def _stop_guests(self, running: Sequence[Guest]) -> None:
-        for group in reversed(guests.in_order(running)):
-            if self.real and (left := guests.stop(self.api, group, self.params["force"], self.params["patience"])):
+    def _stop_guests(self, running: Sequence[Start]) -> None:
+        for group in reversed(group_by_order(running)):
+            if self.real and (
+                left := shut_down_together(self.api, group, self.params["force"], self.params["patience"])
+            ):
                 raise ProxmoxError(
-                    f"Not shut down: {'; '.join(left)}.",
+                    f"Not shut down: {'; '.join(f'{describe(guest)}: {why}' for guest, why in left.items())}.",
                     hint=f"Shut it down yourself, or {_FORCE}. Then run shutdown.yml again, or startup.yml to go back.",
                 )
-            self.changes += [one.change("shut down") for one in group]
+            self.note("shut down", [start.guest for start in group])
 
     def _hold_ceph(self, record: Shutdown, online: Sequence[str]) -> None:
         if not self.ceph:

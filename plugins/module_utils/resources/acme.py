@@ -26,6 +26,7 @@ from ..core.errors import ApiError
 from ..core.findings import Finding, Invalid, expected
 from ..core.kinds import BOOL, INT, SET, Kind
 from ..core.resource import Field, Item, Resource, Variant
+from ..view.nodes import NodeView
 from .cluster import Node
 from .datacenter import ACME_DOMAINS, NodeOptions
 
@@ -66,9 +67,8 @@ class _OfNodes(Resource):
 
     def in_use(self, api: Any) -> Iterable[tuple[str, Configured]]:
         """What the nodes that answer have."""
-        for row in api.get("/nodes"):
-            if row.get("status") == "online":
-                yield row["node"], configured(api.get(f"/nodes/{row['node']}/config"))
+        for node in NodeView(api).online_nodes:
+            yield node, configured(api.get(f"/nodes/{node}/config"))
 
 
 def _read_data(value: Any) -> dict[str, str] | None:

@@ -13,6 +13,7 @@ from ..api.connection import Api
 from ..core.errors import ApiError
 from ..guests.config import Section
 from ..guests.guest import Guest
+from ..view.cluster import ClusterView
 
 
 @dataclass(frozen=True)
@@ -21,24 +22,24 @@ class Attached:
 
     name: str
     node: str
-    path: str
+    guest: Guest
     bridges: frozenset[str]
     tagged: frozenset[str]
     storages: frozenset[str]
 
     def is_running(self, api: Api) -> bool:
         """Ask the guest's node, because the status in the cluster may be ten seconds old."""
-        return bool(api.get(f"{self.path}/status/current")["status"] != "stopped")
+        return ClusterView(api).read_status(self.guest).has_process
 
 
 def read(api: Api) -> Iterator[Attached]:
     """Yield the guests of the nodes that are not offline."""
-    offline = {row["node"] for row in api.get("/nodes") if row["status"] == "offline"}
-    for guest in map(Guest.from_row, api.get("/cluster/resources", type="vm")):
-        if guest.node in offline:
+    view = ClusterView(api)
+    for guest in view.guests.values():
+        if view.is_offline(guest.node):
             continue
         try:
-            config = Section.from_answer(api.get(f"{guest.path}/config", current=1))
+            config = view.read_config(guest, current=True)
         except ApiError as error:
             if "does not exist" in error.reason:
                 continue
@@ -50,4 +51,4 @@ def _describe_guest(guest: Guest, config: Section) -> Attached:
     bridges = frozenset(nic.bridge for nic in config.nics.values())
     tagged = frozenset(nic.bridge for nic in config.nics.values() if nic.uses_vlans)
     storages = frozenset(disk.needed_storage for disk in config.disks.values())
-    return Attached(guest.title, guest.node, guest.path, bridges, tagged, storages - {""})
+    return Attached(guest.title, guest.node, guest, bridges, tagged, storages - {""})

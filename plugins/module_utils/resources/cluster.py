@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from typing import Any
 
 from ..core import identifiers
@@ -31,9 +30,3 @@ class Guest(Resource):
 
 
 KINDS = {"qemu": "VM", "lxc": "container"}
-
-
-def guests(api: Any) -> Iterator[tuple[str, str]]:
-    """Each guest of the cluster: how it is called in a sentence, and its path in the API."""
-    for row in api.get("/cluster/resources", type="vm"):
-        yield f"{KINDS[row['type']]} {row['vmid']}", f"/nodes/{row['node']}/{row['type']}/{row['vmid']}"

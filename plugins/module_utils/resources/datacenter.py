@@ -23,6 +23,7 @@ from typing import Any
 from ..core.findings import Finding, expected
 from ..core.kinds import BWLIMIT, INT, NOTES, SET, STR, TAGS, Kind, one_of, properties, read_bool, within
 from ..core.resource import Field, Item, Settings
+from ..view.cluster import ClusterView
 from . import recovery_holds
 from .access import token_policy
 from .versions import on_all_nodes
@@ -248,7 +249,7 @@ def _starts_balancing(change: Any) -> bool:
 
 
 def _is_managed(api: Any, sid: str, _node: str) -> bool:
-    return any(row["sid"] == sid for row in api.get("/cluster/ha/resources"))
+    return sid in ClusterView(api).ha_resources
 
 
 class NodeOptions(Settings):

@@ -19,6 +19,8 @@ from ..core.changes import Present, Wanted
 from ..core.findings import Finding, did_you_mean
 from ..core.kinds import split_list
 from ..core.resource import Item, Resource
+from ..guests.guest import Guest
+from ..view.cluster import ClusterView
 from .member_lists import MemberList
 from .run import kept
 
@@ -44,28 +46,27 @@ def is_within(pool: str, outer: str) -> bool:
 
 
 class Exclusion:
-    """C(rows): the guests in C(/cluster/resources). Tags match in any case, as they do in Proxmox by default."""
+    """Tags match in any case, as they do in Proxmox by default."""
 
-    def __init__(self, tags: Sequence[str], pools: Sequence[str], rows: Iterable[Mapping[str, Any]]) -> None:
+    def __init__(self, tags: Sequence[str], pools: Sequence[str], guests: Mapping[str, Guest]) -> None:
         self.tags = list(dict.fromkeys(split_list(tags)))
         self.pools = list(dict.fromkeys(split_list(pools)))
-        self._rows = {str(row["vmid"]): row for row in rows}
+        self._guests = guests
         # by VMID, the tag or pool that excludes the guest, in words
         self.reasons: dict[str, str] = {}
-        for vmid, row in self._rows.items():
-            if reason := self._match(row.get("tags"), row.get("pool")):
+        for vmid, guest in guests.items():
+            if reason := self._match(guest.tags, guest.pool):
                 self.reasons[vmid] = reason
 
     @classmethod
     def read(cls, api: Api, options: Mapping[str, Sequence[str]]) -> Exclusion:
         """C(options): as in C(OPTIONS)."""
-        rows = api.get("/cluster/resources", type="vm") if api.installed else []
-        return cls(options["tags"], options["pools"], rows)
+        return cls(options["tags"], options["pools"], ClusterView(api).guests if api.installed else {})
 
     def describe_unmatched(self) -> Iterator[str]:
         """Yield a warning for each tag and pool that excludes no guest."""
-        tags = {tag.lower() for row in self._rows.values() for tag in split_list(row.get("tags") or "")}
-        pools = {row["pool"] for row in self._rows.values() if row.get("pool")}
+        tags = {tag.lower() for guest in self._guests.values() for tag in guest.tags}
+        pools = {guest.pool for guest in self._guests.values() if guest.pool}
         for tag in self.tags:
             if tag.lower() not in tags:
                 yield f"{TAGS}: no guest has the tag `{tag}`{did_you_mean(tag.lower(), sorted(tags))}."
@@ -159,7 +160,7 @@ class Exclusion:
         return self.list_members(resource, present)
 
     def _list_in_pool(self, pool: str) -> list[str]:
-        return [vmid for vmid in self.reasons if is_within(self._rows[vmid].get("pool") or "", pool)]
+        return [vmid for vmid in self.reasons if is_within(self._guests[vmid].pool, pool)]
 
     def _conflicts_of_guest(self, item: Wanted, *, is_removed: bool) -> Iterator[Finding]:
         if item.key in self.reasons:
@@ -168,9 +169,9 @@ class Exclusion:
             return
         elif reason := self._match(item.values.get("tags"), item.values.get("pool")):
             yield item.finding("", f"would be excluded, because its entry has {reason}", "Choose another one")
-        elif item.key not in self._rows and "tags" not in item.values:
-            source = self._rows.get(str(item.values.get("clone")), {})
-            if reason := self._match(source.get("tags"), None):
+        elif item.key not in self._guests and "tags" not in item.values:
+            source = self._guests.get(str(item.values.get("clone")))
+            if source and (reason := self._match(source.tags, None)):
                 yield item.finding("clone", f"the clone would inherit {reason}", "Set its own tags, or tags: []")
 
     def _refuse_listed(self, where: str, vmid: str) -> Finding:
@@ -190,7 +191,7 @@ class Exclusion:
 
 def _list_in_group(api: Api, group: str) -> list[str]:
     """Return the VMIDs in an HA group. The HA resources name their group (PVE/HA/Resources.pm)."""
-    return [row["sid"].partition(":")[2] for row in api.get("/cluster/ha/resources") if row.get("group") == group]
+    return [sid.partition(":")[2] for sid in ClusterView(api).list_ha_group(group)]
 
 
 def _find_member_list(resource: Resource) -> MemberList | None:

@@ -19,6 +19,7 @@ from ..guests.config import Section
 from ..guests.devices import find_storage
 from ..guests.guest import Guest
 from ..guests.values import split_keys
+from ..view.cluster import ClusterView
 
 # Yields each setting that refers to something, with the name of that
 References = Callable[[Section], Iterable[tuple[str, str]]]
@@ -81,15 +82,9 @@ def find_users(api: Api, names: Collection[str], references: References) -> dict
 
 
 def _read_configs(api: Api) -> Iterator[tuple[Guest, Section | None]]:
-    guests = list(map(Guest.from_row, api.get("/cluster/resources", type="vm")))
-    if not guests:
-        return
-    offline = {row["node"] for row in api.get("/nodes") if row["status"] == "offline"}
-    for guest in guests:
-        if guest.node in offline:
-            yield guest, None
-            continue
+    view = ClusterView(api)
+    for guest in view.guests.values():
         try:
-            yield guest, Section.from_answer(api.get(f"{guest.path}/config"))
+            yield guest, None if view.is_offline(guest.node) else view.read_config(guest)
         except (ApiError, ConnectionLost):
             yield guest, None

@@ -37,15 +37,15 @@ from ..core.kinds import (
     within,
 )
 from ..core.resource import Field, Item, Reference, Resource, Variant
+from ..view.cluster import ClusterView
+from ..view.replication import guest_of
 from . import cron_jobs, recovery_holds, retention
 from .access.pools import Pool
 from .cluster import Guest, Node
 from .member_lists import NOTE, MemberList
 from .relations import backup_jobs, failover
-from .relations.state import State
-from .replicas import Replicas, choose_new_target, guest_of
+from .relations.cluster_state import State
 from .replication import eligibility, last_copy
-from .replication.copies import Pools
 from .storage import Storage
 
 _MANY = 2**31
@@ -220,10 +220,10 @@ class BackupJob(Resource):
                 problem = "no such job, and the ID of a new one must start with a letter and have no colon"
                 yield change.finding("id", problem, "Use the ID that gathering shows, or choose a new one")
         named = {change.key: change for change in changes if change.to_set.get("storage")}
-        content = {row["storage"]: str(row.get("content", "")).split(",") for row in api.get("/storage") if named}
+        view = ClusterView(api)
         for change in named.values():
             storage = change.to_set["storage"]
-            if "backup" not in content.get(storage, ["backup"]):
+            if storage in view.storages and "backup" not in view.storages[storage].content:
                 yield change.finding("storage", f"'{storage}' does not allow the content type backup", pending=True)
 
     def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
@@ -278,23 +278,25 @@ class ReplicationJob(Resource):
     recreatable = False
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
-        return list(Replicas.read(api).jobs.values())
+        view = ClusterView(api)
+        return [{**job.settings, "target": view.predict_target(job)} for job in view.jobs if not job.leaving]
 
     def postponed(self, api: Any, items: Sequence[Wanted]) -> Mapping[str, str]:
         return recovery_holds.settings(self, api, items)
 
     def ignored(self, api: Any, items: Sequence[Wanted]) -> Iterable[Finding]:
         """A new target in the inventory looks the same as a guest that has moved to its target, and on to a third node."""
-        replicas = Replicas.read(api)
+        view = ClusterView(api)
+        targets = {job.id: view.predict_target(job) for job in view.jobs if not job.leaving}
         for item in items:
             guest, target = guest_of(item.key), item.values.get("target")
-            if not target or item.key not in replicas.jobs or target in replicas.holders(guest):
+            holders = [node for job, node in targets.items() if guest_of(job) == guest]
+            if not target or item.key not in targets or target in holders or target == _find_home(view, guest):
                 continue
-            nodes = Node().names(api)
-            if target not in nodes:
-                yield item.finding("target", missing("node", target, nodes))
+            if target not in view.nodes:
+                yield item.finding("target", missing("node", target, view.nodes))
                 continue
-            current = replicas.jobs[item.key].get("target")
+            current = targets[item.key]
             problem = (
                 f"{target} has no replica of guest {guest}: the job leads to {current}, and cannot change its target"
             )
@@ -324,14 +326,13 @@ class ReplicationJob(Resource):
         made = [change for change in changes if change.action == "create"]
         if not made:
             return
-        rows, pools = api.get(self.path), Pools(api)
-        guests = {str(row["vmid"]): str(row["node"]) for row in api.get("/cluster/resources", type="vm")}
-        nodes = {str(row["node"]) for row in api.get("/nodes")}
-        leaving = {str(row["id"]) for row in rows if row.get("remove_job")}
-        targets = {(str(row["id"]).partition("-")[0], str(row["target"])): str(row["id"]) for row in rows}
+        view = ClusterView(api)
+        leaving = {job.id for job in view.jobs if job.leaving}
+        targets = {(str(job.vmid), job.target): job.id for job in view.jobs}
+        guests, nodes = view.guests, view.nodes
         yield from eligibility.findings(api, [change for change in made if change.key not in leaving])
         for change in made:
-            guest, target = guest_of(change.key), choose_new_target(api, change.key, str(change.to_set["target"]))
+            guest, target = guest_of(change.key), _choose_new_target(api, change.key, str(change.to_set["target"]))
             if change.key in leaving:
                 hint = "Run again when Proxmox has removed it"
                 yield change.finding("", "a job with this ID is still being removed", hint, pending=True)
@@ -341,10 +342,10 @@ class ReplicationJob(Resource):
                 yield change.finding("id", missing("guest", guest, ()), pending=True, absent=f"guest {guest}")
             elif guest not in guests and eligibility.predict_node(api, guest) == target:
                 yield change.finding("target", f"the new guest {guest} would be on {target}", "Give it another node")
-            elif guests.get(guest) == target:
+            elif _find_home(view, guest) == target:
                 hint = "Name another node, or migrate the guest first"
                 yield change.finding("target", f"guest {guest} runs on {target}", hint, pending=True)
-            elif (guest, target) not in targets and (volumes := pools.all_volumes(target, int(guest))):
+            elif (guest, target) not in targets and (volumes := view.find_replica_volumes(target, guest)):
                 problem = f"{target} already has {', '.join(volumes)}. The job may fail on that data, or delete it"
                 hint = "If it is left from an earlier guest and no longer needed, remove it there with 'pvesm free'"
                 # on the guest's own node, that data may be newer than what runs now
@@ -361,7 +362,7 @@ class ReplicationJob(Resource):
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         if "target" in form:
-            form = {**form, "target": choose_new_target(api, change.key, str(form["target"]))}
+            form = {**form, "target": _choose_new_target(api, change.key, str(form["target"]))}
         super().create(api, change, form)
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
@@ -377,3 +378,17 @@ class ReplicationJob(Resource):
             guest = str(item.get("id", "")).partition("-")[0]
             return f"Replication requires disks on local ZFS storage. Guest {guest} has none."
         return None
+
+
+def _find_home(view: ClusterView, vmid: str) -> str:
+    return view.guests[vmid].node if vmid in view.guests else ""
+
+
+def _choose_new_target(api: Api, job: str, target: str) -> str:
+    """Return where a new job leads. If its guest has moved to the target, that is the node on which the run declares it."""
+    vmid, declared = guest_of(job), ""
+    for part in api.forecast.parts if getattr(api, "forecast", None) else ():
+        for resource, items in part.listings:
+            if isinstance(resource, Guest):
+                declared = next((str(item.values.get("node") or "") for item in items if item.key == vmid), declared)
+    return declared if declared and _find_home(ClusterView(api), vmid) == target else target

@@ -10,9 +10,8 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from ..api.connection import Api
-from ..core.kinds import parse_property_string, read_bool
-from ..node.machine import Machine
+from ..guests.values import get_number, get_switch
+from ..view.cluster import ClusterView
 
 SINCE = (9, 2, 30)
 VMIDS = range(100, 1_000_000_000)
@@ -28,17 +27,17 @@ class NewVmids:
     unique: bool = field(default=False, compare=False)
 
     @classmethod
-    def read(cls, api: Api, machine: Machine) -> NewVmids:
-        stored = api.get("/cluster/options").get("next-id") if api.client.version >= SINCE else None
-        option = parse_property_string(stored) if isinstance(stored, str) else stored or {}
-        if not read_bool(option.get("enforce", 0)):
+    def read(cls, view: ClusterView) -> NewVmids:
+        option = view.read_option("next-id") if view.api.client.version >= SINCE else {}
+        if not get_switch(option, "enforce"):
             return cls()
-        text = machine.read(_USED) if read_bool(option.get("unique", 0)) and not api.host else None
+        unique = bool(get_switch(option, "unique"))
+        text = view.machine.read(_USED) if unique and not view.is_remote else None
         lines = re.findall(r"(?m)^(\d+)(?:-(\d+))?$", text or "")
         return cls(
-            range(max(int(option.get("lower", 100)), 100), int(option.get("upper", 1_000_000))),
+            range(max(get_number(option, "lower") or 100, 100), get_number(option, "upper") or 1_000_000),
             tuple(range(int(first), int(last or first) + 1) for first, last in lines),
-            read_bool(option.get("unique", 0)),
+            unique,
         )
 
     def objection(self, vmid: int) -> str | None:

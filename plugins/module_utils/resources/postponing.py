@@ -39,23 +39,6 @@ def warning(resource: Resource, key: str, reason: str) -> Sentence:
     return Sentence(f"{resource.name} {key} is postponed, because {reason}", key, general)
 
 
-def guests(resource: Resource, api: Api, items: Sequence[Wanted]) -> dict[str, str]:
-    """By the options C(offline) and C(missing) of a module for guests."""
-    offline, new = (api.options.get(name) == "skip" for name in ("offline", "missing"))
-    if not (items and (offline or new)):
-        return {}
-    away = {row["node"] for row in api.get("/nodes") if offline and row["status"] == "offline"}
-    nodes = {str(row["vmid"]): row["node"] for row in api.get("/cluster/resources", type="vm")}
-    found = {}
-    for item in items:
-        if (node := nodes.get(item.key, item.values.get("node"))) in away:
-            found[item.key] = f"its node {node} is offline"
-        elif new and item.key not in nodes and not resource.gone(item.values):
-            found[item.key] = "this run creates no guests"
-    api.skipped.update((Guest, vmid) for vmid in found if vmid not in nodes)
-    return found
-
-
 def missing_guests(api: Api, sids: Iterable[str]) -> set[tuple[type, str]]:
     """For C(api.skipped): the guests of these HA resources that do not exist, and that the plan would not create."""
     known = Guest().names(api) | api.expected(Guest)

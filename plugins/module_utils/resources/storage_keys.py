@@ -19,6 +19,7 @@ from ..core.findings import Finding
 from ..node import storage_secrets
 from ..node.machine import Machine
 from ..node.storage_secrets import KEY, MASTER_KEY, PASSWORD
+from ..view.cluster import ClusterView
 
 
 def _pem(encoded: str) -> str:
@@ -61,7 +62,7 @@ def carried_over(api: Api, item: Wanted) -> Wanted:
     if api.host or not item.recreate or item.label not in (None, "pbs"):
         return item
     secret, key, master = (storage_secrets.read(Machine(), item.key, kind) for kind in (PASSWORD, KEY, MASTER_KEY))
-    if not secret or not any(row["storage"] == item.key and row["type"] == "pbs" for row in api.get("/storage")):
+    if not secret or ClusterView(api).get_storage(item.key).type != "pbs":
         return item
     stored = {"password": secret, "encryption_key": key, "master_pubkey": base64.b64encode(master.encode()).decode()}
     given = {

@@ -15,7 +15,7 @@ from ..core.findings import Finding
 from ..core.options import Options
 from .jobs import BackupJob
 from .relations import backup_jobs
-from .relations.state import State
+from .relations.cluster_state import State
 from .run import ResourceModule
 from .storage import Storage
 

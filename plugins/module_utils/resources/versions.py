@@ -6,33 +6,24 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from ..api.connection import Api
 from ..core.changes import Change
 from ..core.findings import Finding, listed
 from ..core.resource import Version
-
-
-def of_node(api: Api, node: str) -> Version:
-    return tuple(map(int, re.findall(r"\d+", api.get(f"/nodes/{node}/version")["version"])[:3]))
-
-
-def _of_nodes(api: Api) -> dict[str, Version | None]:
-    """Return the version of each node, or None if it is offline."""
-    rows = sorted(api.get("/nodes"), key=lambda one: str(one["node"]))
-    return {row["node"]: None if row.get("status") == "offline" else of_node(api, row["node"]) for row in rows}
+from ..view.nodes import NodeView
 
 
 def on_all_nodes(api: Api, change: Change, option: str, what: str, since: Version) -> Iterator[Finding]:
     """Refuse a setting that an older node would ignore or misread. C(since) is a version of pve-manager."""
-    versions = _of_nodes(api)
+    view = NodeView(api)
+    versions = {node: view.read_version(node) for node in view.online_nodes}
     needs = f"{what} requires Proxmox VE {dotted(since)} or later on all nodes"
-    older = [f"{node} has {dotted(version)}" for node, version in versions.items() if version and version < since]
+    older = [f"{node} has {dotted(version)}" for node, version in versions.items() if version < since]
     if older:
         yield change.finding(option, f"{needs}, but {listed(older)}", "Upgrade first")
-    elif away := [node for node, version in versions.items() if version is None]:
+    elif away := list(filter(view.is_offline, view.nodes)):
         yield change.finding(option, f"{needs}, which cannot be checked for {listed(away)} (offline)", warning=True)
 
 

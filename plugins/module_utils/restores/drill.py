@@ -13,18 +13,22 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ..api.connection import Api
+from ..control import power
 from ..core import units, wording
 from ..core.changes import refuse
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, Invalid, expected
 from ..core.grouping import collecting
 from ..core.history import recording
+from ..guests.guest import KINDS, Guest
+from ..guests.needs import Needs
 from ..node.machine import Machine
 from ..resources.backups import gaps
 from ..resources.backups.catalog import Catalog, reason
 from ..resources.backups.saved import Saved
-from ..resources.guests import located
 from ..resources.new_vmids import VMIDS
+from ..view.cluster import ClusterView
+from ..view.fit import Obstacle, list_obstacles
 from . import choice, probes
 from .journal import Drill
 from .restorer import Restorer
@@ -84,7 +88,9 @@ def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> d
     drills = []
     with opened(module, api, machine, "drill") as session, collecting(module.warn) as warn:
         vmids = [one["vmid"] for one in options["guests"]]
-        catalog = Catalog(api, list(filter(None, [options["backup_storage"]])), vmids if all(vmids) else ())
+        catalog = Catalog(
+            ClusterView(api, machine), list(filter(None, [options["backup_storage"]])), vmids if all(vmids) else ()
+        )
         for subject in _subjects(session, catalog, options):
             recording.announce(f"drill guest {subject.vmid} {subject.name}")
             outcome = _drill(session.restorer, catalog, subject, options, module.check_mode)
@@ -123,7 +129,9 @@ def _misuse(options: Mapping[str, Any]) -> Iterator[Finding]:
 def _subjects(session: Session, catalog: Catalog, options: Mapping[str, Any]) -> list[Subject]:
     """Without those whose last drill has passed within C(max_age). Raises Refused."""
     restorer = session.restorer
-    names = {vmid: restorer.existing(row).name for vmid, row in session.present.items()} if options["guests"] else {}
+    names = (
+        {vmid: restorer.existing(guest).name for vmid, guest in session.present.items()} if options["guests"] else {}
+    )
     found, findings = [], []
     for number, item in enumerate(options["guests"]):
         try:
@@ -137,7 +145,7 @@ def _subjects(session: Session, catalog: Catalog, options: Mapping[str, Any]) ->
             found.append(Subject(vmid, item["name"] or names.get(vmid, ""), item, check))
         except Invalid as error:
             findings.append(error.finding.inside(choice.label(item, number)))
-    if found and (why := located.drained(restorer.api).get(restorer.api.client.node)):
+    if found and (why := catalog.view.describe_maintenance(restorer.api.client.node)):
         findings.append(Finding("", why, "End the maintenance first"))
     refuse(findings)
     if options["max_age"] is None:
@@ -169,15 +177,22 @@ def _drill(
         outcome["left_out"] = [str(one) for one in gaps.left_out(saved)]
         layout = Layout.of(saved, read_mapping(options["storages"]))
         layout, boots = replace(layout, moves={}), probes.can_tell(saved, subject.check)
-        space = Space(restorer.api, catalog, checked=options["check_space"], strict=True)
-        for finding in (*space.findings(node, backup, saved, layout), *_obstacles(restorer.api, saved, subject, boots)):
+        space = Space(catalog, checked=options["check_space"])
+        # the copy gets no network and no devices
+        needs = Needs(Guest("", KINDS[saved.type], ""), space=space.measure(backup, saved, layout))
+        room = map(Obstacle.as_finding, list_obstacles(catalog.view.fresh(), needs, node, ["maintenance"]))
+        for finding in (
+            *space.findings(node, backup, saved, layout),
+            *room,
+            *_obstacles(restorer.api, saved, subject, boots),
+        ):
             raise Invalid(finding.problem, finding.hint)
         if not check_mode:
             began = time.monotonic()
             entry = restorer.copy(node, backup, saved, layout, options["spare_vmid"])
             outcome["seconds"] = round(time.monotonic() - began, 1)
             if boots:
-                restorer.api.post(f"{entry.path}/status/start")
+                power.start(restorer.api, entry.guest)
                 probes.await_boot(restorer, entry, subject.check, options["timeout"])
                 outcome["booted"] = True
     except Invalid as error:
@@ -201,10 +216,11 @@ def _has_agent(restorer: Restorer, subject: Subject) -> bool:
     last = restorer.journal.read().drills.get(subject.vmid)
     if last and last.name == subject.name and last.booted:
         return True
-    row = located.guests(restorer.api).get(str(subject.vmid))
-    if row is None or row["status"] != "running" or located.offline(restorer.api, [row]):
+    view = ClusterView(restorer.api)
+    guest = view.guests.get(str(subject.vmid))
+    if guest is None or guest.status != "running" or view.is_offline(guest.node):
         return False
-    return probes.agent_answers(restorer.api, located.path(row))
+    return probes.agent_answers(restorer.api, guest.path)
 
 
 def _obstacles(api: Api, saved: Saved, subject: Subject, boots: bool) -> Iterator[Finding]:

@@ -12,6 +12,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from functools import partial
 
+from ..guests.guest import KINDS, Guest
 from ..node.machine import Machine
 from ..node.stored import Stored
 
@@ -48,12 +49,16 @@ class Entry:
     replicas: dict[str, list[str]] = field(default_factory=dict)
 
     @property
+    def guest(self) -> Guest:
+        return Guest(str(self.vmid), KINDS[self.type], self.node)
+
+    @property
     def path(self) -> str:
-        return f"/nodes/{self.node}/{self.type}/{self.vmid}"
+        return self.guest.path
 
     @property
     def file(self) -> str:
-        return f"/etc/pve/nodes/{self.node}/{'lxc' if self.type == 'lxc' else 'qemu-server'}/{self.vmid}.conf"
+        return self.guest.config_file
 
 
 @dataclass

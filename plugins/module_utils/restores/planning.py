@@ -6,26 +6,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any
 
 from ..core import units, wording
 from ..core.effects import DESTROYS, INTERRUPTS
 from ..core.findings import Finding, Invalid, listed, missing
 from ..core.lost_node import advice
-from ..guests import volume_users
-from ..guests.guest import Guest
+from ..guests.guest import KINDS, Guest
+from ..guests.needs import Needs
 from ..resources.backups.catalog import Backup, Catalog
 from ..resources.backups.saved import Saved
-from ..resources.cluster import KINDS
-from ..resources.guests import located, settling
 from ..resources.guests.placement import Placement
-from ..resources.guests.reading.cluster import read_cluster
 from ..resources.new_vmids import VMIDS, NewVmids
-from ..resources.replication import runs
-from ..resources.replication.copies import Pools
+from ..view import volume_users
+from ..view.cluster import ClusterView
+from ..view.fit import Obstacle, choose_node, list_obstacles, take_space
 from . import choice
 from .choice import Item
 from .journal import Entry
@@ -57,8 +55,12 @@ class Job:
     spared: Sequence[str] = ()
 
     @property
+    def guest(self) -> Guest:
+        return Guest(str(self.vmid), KINDS[self.backup.type], self.node, self.saved.name)
+
+    @property
     def title(self) -> str:
-        return f"{KINDS[self.backup.type]} {self.vmid} {self.saved.name}".strip()
+        return self.guest.title
 
     @property
     def overwritten(self) -> set[str]:
@@ -101,7 +103,7 @@ class RestorePlan:
         self,
         restorer: Restorer,
         options: Mapping[str, Any],
-        present: Mapping[int, located.Row],
+        present: Mapping[int, Guest],
         waiting: Mapping[int, Entry],
     ) -> None:
         self.restorer, self.options, self.present, self.waiting = restorer, options, present, waiting
@@ -110,13 +112,13 @@ class RestorePlan:
         self.kept: list[dict[str, Any]] = []
         self.findings: list[Finding] = []
         self._targets: set[int] = set()
-        self._pools = Pools(restorer.api)
+        self.view = ClusterView(restorer.api, restorer.machine)
         items = options["guests"]
         named = {str(one["backup"]).partition(":")[0] if one["backup"] else "" for one in items}
         storages = named if all(named) and not options["all"] else list(filter(None, [options["backup_storage"]]))
         vmids = [one["vmid"] for one in items] if not options["all"] and all(one["vmid"] for one in items) else []
-        self.catalog = Catalog(restorer.api, storages, vmids)
-        self.space = Space(restorer.api, self.catalog, checked=options["check_space"])
+        self.catalog = Catalog(self.view, storages, vmids)
+        self.space = Space(self.catalog, checked=options["check_space"])
 
     def make(self) -> RestorePlan:
         try:
@@ -158,33 +160,28 @@ class RestorePlan:
 
     def _shared_volumes(self) -> Iterator[Finding]:
         """A restore creates new volumes, so a guest that shares one of the old volumes would lose it."""
-        api = self.restorer.api
+        view = self.view
         replaced = {str(job.vmid): job for job in self.jobs if job.replaces}
         if not replaced:
             return
-        view = read_cluster(api, self.restorer.machine)
         staying = [use for use in volume_users.list_volume_uses(view) if use.guest.vmid not in replaced]
         for vmid, job in replaced.items():
             suspects = volume_users.select_suspects(vmid, staying)
             if not suspects:
                 continue
-            row = self.present[job.vmid]
-            volumes = job.overwritten.intersection(volume_users.list_owned_volumes(view, Guest.from_row(row)))
-            for loss in volume_users.DoomedVolumes(row["node"], volumes).describe_losses(view, suspects):
+            guest = self.present[job.vmid]
+            volumes = job.overwritten.intersection(volume_users.list_owned_volumes(view, guest))
+            for loss in volume_users.DoomedVolumes(guest.node, volumes).describe_losses(view, suspects):
                 hint = "Detach the volume there first, or set new_vmid"
                 yield Finding(f"guests[{vmid}]", f"the restore {loss}", hint)
 
     @cached_property
     def _names(self) -> dict[int, str]:
-        return {vmid: self.restorer.existing(row).name for vmid, row in self.present.items()}
-
-    @cached_property
-    def _drained(self) -> dict[str, str]:
-        return located.drained(self.restorer.api)
+        return {vmid: self.restorer.existing(present).name for vmid, present in self.present.items()}
 
     @cached_property
     def _placement(self) -> Placement:
-        return Placement(read_cluster(self.restorer.api), self._drained)
+        return Placement(self.view, self.view.maintenance)
 
     def _resume(self, item: Item, backup: str | None = None) -> bool:
         entry = self.waiting.get(item.get("new_vmid") or item["vmid"])
@@ -238,63 +235,63 @@ class RestorePlan:
         if vmid in self._targets:
             raise Invalid(f"the VMID {vmid} is listed twice")
         self._targets.add(vmid)
-        row, wanted = self.present.get(vmid), dict(item)
+        present, wanted = self.present.get(vmid), dict(item)
         if wanted.get("before") is None and wanted.get("backup") is None:
             wanted["before"] = self.options["before"]
         choice.before(wanted)
-        if row and not self.options["all"] and row["node"] not in self.catalog.online:
-            problem = (
-                f"{located.title({**row, 'name': self._names[vmid]})} is down with {row['node']}, which is offline"
-            )
-            raise Invalid(problem, f"{advice(row['node'])}, or set new_vmid")
-        stays = row is not None and not self._may_replace(vmid)
+        if present and not self.options["all"] and not self.view.is_online(present.node):
+            problem = f"{replace(present, name=self._names[vmid]).title} is down with {present.node}, which is offline"
+            raise Invalid(problem, f"{advice(present.node)}, or set new_vmid")
+        stays = present is not None and not self._may_replace(vmid)
         known = item.get("name") == self._names.get(vmid) or not (item.get("name") or self.catalog.of(source))
         if stays and vmid == source and known and not item.get("backup"):
             # it needs no backup
             self._keep(vmid, item)
             return
-        if row is not None and not stays and vmid == source and not item.get("name"):
+        if present is not None and not stays and vmid == source and not item.get("name"):
             # another cluster, or an earlier guest, may have left backups with this VMID
             wanted["name"] = self._names[vmid]
         backup, saved = choice.choose(self.catalog, source, wanted)
         if self._resume({**item, "vmid": vmid}, backup.volume):
             return
-        if row is not None and stays:
-            if (row["type"], self._names[vmid]) != (backup.type, saved.name):
-                problem = f"the VMID {vmid} is taken by the {KINDS[row['type']]} {self._names[vmid]} on {row['node']}"
+        if present is not None and stays:
+            if (present.kind.type, self._names[vmid]) != (backup.type, saved.name):
+                problem = f"the VMID {vmid} is taken by the {present.kind.noun} {self._names[vmid]} on {present.node}"
                 raise Invalid(problem, f"Set new_vmid, or allow to replace '{self._consent(vmid)}'")
             self._keep(vmid, item)
             return
         layout = Layout.of(saved, self._mapping)
-        if row is None and not item.get("node"):
-            item = {**item, "avoid_nodes": [*(item.get("avoid_nodes") or ()), *self._replica_nodes(vmid)]}
-        node = self._node(item, row, backup, saved, layout)
+        if present is None and not item.get("node"):
+            item = {**item, "avoid_nodes": [*(item.get("avoid_nodes") or ()), *self.view.list_job_targets(vmid)]}
+        needs = Needs.of_config(Guest(str(vmid), KINDS[backup.type], ""), saved.config)
+        needs = replace(needs, storages=(), space=self.space.measure(backup, saved, layout), starts=False)
+        node = self._node(
+            item, present, needs, partial(self.space.findings, backup=backup, saved=saved, layout=layout), backup
+        )
         found = [*self.space.findings(node, backup, saved, layout), *self._gaps(saved)]
-        found += self._obstacles(row, backup, saved) if row else self._of_new_vmid(vmid)
-        found += choice.doubts(self.catalog, backup, item, self.restorer.existing(row) if row else None)
+        found += map(Obstacle.as_finding, list_obstacles(self.view, needs, node))
+        found += self._obstacles(present, backup, saved) if present else self._of_new_vmid(vmid)
+        found += choice.doubts(self.catalog, backup, item, self.restorer.existing(present) if present else None)
         replicas = self._old_replicas(vmid, node, saved, layout)
-        found += [*replicas.warnings, *failing_jobs(self.restorer.api, vmid, saved, layout), *self._orphans(vmid, node)]
+        found += [*replicas.warnings, *failing_jobs(self.view, vmid, saved, layout), *self._orphans(vmid, node)]
         self.findings += [one.inside(where) for one in found]
         if all(one.warning for one in found):
-            self.space.take(node, backup, saved, layout)
+            take_space(self.view, needs, node)
             self._placement.promise(node, saved.memory)
             self._placement.nodes[vmid] = node
             self.jobs.append(replace(self._job(vmid, node, backup, saved, layout, item), replicas=replicas))
 
-    def _replica_nodes(self, vmid: int) -> list[str]:
-        return [job.target for job in runs.configured(self.restorer.api, vmid)]
-
     def _old_replicas(self, vmid: int, node: str, saved: Saved, layout: Layout) -> OldReplicas:
         api = self.restorer.api
-        if row := self.present.get(vmid):
-            return OldReplicas.of_guest(api, node, vmid, self.restorer.existing(row), layout)
+        if present := self.present.get(vmid):
+            return OldReplicas.of_guest(api, node, vmid, self.restorer.existing(present), layout)
         return OldReplicas.of_lost_guest(
             api, node, vmid, saved, may_replace=self._allows(f"{vmid} {saved.name}".strip())
         )
 
     def _orphans(self, vmid: int, node: str) -> Iterator[Finding]:
         """Name the ZFS volumes of a guest that has lost its configuration."""
-        if vmid not in self.present and (volumes := self._pools.all_volumes(node, vmid)):
+        if vmid not in self.present and (volumes := self.view.find_replica_volumes(node, vmid)):
             problem = f"{node} still has {listed(volumes)} from an earlier guest {vmid}"
             yield Finding("", problem, "The backup is restored beside that data, which may be newer", warning=True)
 
@@ -302,42 +299,41 @@ class RestorePlan:
         if entry := self.waiting.get(vmid):
             self._resume({**item, "vmid": vmid}, entry.backup)
         else:
-            self.kept.append({"vmid": vmid, "name": self._names[vmid], "node": self.present[vmid]["node"]})
+            self.kept.append({"vmid": vmid, "name": self._names[vmid], "node": self.present[vmid].node})
 
     def _job(self, vmid: int, node: str, backup: Backup, saved: Saved, layout: Layout, item: Item) -> Job:
         """Beside its original, a guest must not have the same MAC address, nor come up with the same IP address unasked."""
-        row = self.present.get(vmid)
+        present = self.present.get(vmid)
         twin = vmid != backup.vmid and self._names.get(backup.vmid) == saved.name
         settings = {"unique": True, "onboot": False} if twin else {}
         settings |= {name: item[name] for name in ("unique", "onboot") if item.get(name) is not None}
-        runs = row is not None and (self.restorer.running(located.path(row)) or settling.will_start(row))
+        runs = present is not None and (self.restorer.running(present) or present.will_ha_start)
         start = item.get("start")
         if start is None:
-            start = runs if row else saved.on("onboot") and not twin
-        old = self.restorer.existing(row) if row else None
+            start = runs if present else saved.on("onboot") and not twin
+        old = self.restorer.existing(present) if present else None
         return Job(vmid, node, backup, saved, layout, start and not saved.on("template"), settings, old, runs)
 
-    def _node(self, item: Item, row: located.Row | None, backup: Backup, saved: Saved, layout: Layout) -> str:
-        """Raises Invalid. If no node will do, one whose problems are then named."""
-        node = row["node"] if row else item.get("node") or (None if backup.shared else backup.node)
+    def _node(
+        self, item: Item, present: Guest | None, needs: Needs, check: Callable[[str], Iterable[Finding]], backup: Backup
+    ) -> str:
+        """Raises Invalid. If no node passes the C(check), one whose problems are then named."""
+        node = present.node if present else item.get("node") or (None if backup.shared else backup.node)
         if not node:
             placement = self._placement
             apart = {placement.nodes.get(one) for one in item.get("apart_from") or ()}
-            avoided = {*filter(None, apart), *(item.get("avoid_nodes") or ())}
-
-            def fits(one: str) -> bool:
-                return all(found.warning for found in self.space.findings(one, backup, saved, layout))
-
-            node = placement.choose(saved.memory, (), fits, avoided) or min(placement.memory, default=backup.node)
-        if node not in self.catalog.online:
-            raise Invalid(f"{missing('node', node, self.catalog.online)} that is online", path="node")
-        if node in self._drained:
-            raise Invalid(self._drained[node], "End the maintenance first", "node")
+            ranked = placement.rank(needs.memory, {*filter(None, apart), *(item.get("avoid_nodes") or ())})
+            able = (one for one in ranked if not any(check(one)))
+            node = choose_node(self.view, needs, able) or min(ranked, default=backup.node)
+        if not self.view.is_online(node):
+            raise Invalid(f"{missing('node', node, self.view.online_nodes)} that is online", path="node")
+        if text := self.view.describe_maintenance(node):
+            raise Invalid(text, "End the maintenance first", "node")
         return str(node)
 
     def _of_new_vmid(self, vmid: int) -> Iterator[Finding]:
         """Only a warning, because Proxmox refuses before it changes anything."""
-        if objection := NewVmids.read(self.restorer.api, self.restorer.machine).objection(vmid):
+        if objection := NewVmids.read(self.view).objection(vmid):
             hint = "If the restore is refused, turn enforce off for it, or set new_vmid"
             yield Finding("", f"the datacenter option next-id {objection}", hint, warning=True)
 
@@ -347,12 +343,12 @@ class RestorePlan:
             result = "comes back empty" if saved.type == "lxc" else "does not come back"
             yield Finding("", f"{listed(slots)} was not backed up, and {result}", warning=True)
 
-    def _obstacles(self, row: located.Row, backup: Backup, saved: Saved) -> Iterator[Finding]:
+    def _obstacles(self, present: Guest, backup: Backup, saved: Saved) -> Iterator[Finding]:
         """Of a replacement. Proxmox destroys all volumes of a container, but only those of a VM that the backup has, too."""
-        old = self.restorer.existing(row)
-        title = located.title({**row, "name": old.name})
-        if row["type"] != backup.type:
-            yield Finding("", f"a {KINDS[backup.type]} cannot replace {title}", "Remove it, or set new_vmid")
+        old = self.restorer.existing(present)
+        title = replace(present, name=old.name).title
+        if present.kind.type != backup.type:
+            yield Finding("", f"a {KINDS[backup.type].noun} cannot replace {title}", "Remove it, or set new_vmid")
         if old.on("template"):
             yield Finding("", f"{title} is a template, which linked clones may need", "Remove it, or set new_vmid")
         if old.on("protection"):

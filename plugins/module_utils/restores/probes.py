@@ -44,7 +44,7 @@ def await_boot(restorer: Restorer, entry: Entry, check: Sequence[str], seconds: 
     agent_seen = False
 
     def attempt(probe: Callable[[], None]) -> tuple[bool, str]:
-        if not restorer.running(entry.path):
+        if not restorer.running(entry.guest):
             raise ProxmoxError("it has stopped by itself")
         try:
             probe()

@@ -14,9 +14,10 @@ from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
 from ..resources.backups.catalog import reason
 from ..resources.backups.saved import Saved
-from ..resources.guests import located
 from ..resources.replication import copies, runs
-from ..resources.replication.job_state import Job
+from ..resources.replication.copies import warn_of_failing_jobs
+from ..view.cluster import ClusterView
+from ..view.replication import Job
 from .journal import Entry
 from .space import Layout
 
@@ -54,7 +55,10 @@ class OldReplicas:
         """A disk of a VM that is not in the backup survives, and so does its replica. C(paused): by this restore."""
         replaced = [volume for slot, volume in copies.replicated(old).items() if slot in layout.placed]
         found = cls()
-        jobs = [replace(job, enabled=job.enabled or job.id in paused) for job in runs.of_guest(api, node, vmid)]
+        jobs = [
+            replace(job, enabled=job.enabled or job.id in paused)
+            for job in ClusterView(api).list_job_states(node, vmid)
+        ]
         for replica in copies.survey(api, node, jobs, replaced):
             found.add(replica)
         return found
@@ -62,13 +66,13 @@ class OldReplicas:
     @classmethod
     def of_lost_guest(cls, api: Api, node: str, vmid: int, saved: Saved, *, may_replace: bool) -> OldReplicas:
         """The jobs and volumes of a guest outlive its configuration."""
-        found, pools = cls(), copies.Pools(api)
+        found, view = cls(), ClusterView(api)
         backed_up = [one.source for one in saved.volumes if one.held]
-        for job in runs.configured(api, vmid):
+        for job in view.list_jobs(vmid):
             if job.target == node:
                 continue
-            volumes = pools.all_volumes(job.target, vmid)
-            if job.target not in pools.online:
+            volumes = view.find_replica_volumes(job.target, vmid)
+            if job.target not in view.online_nodes:
                 found.add(copies.Replica(job, backed_up, "that node is offline", unique=True))
             elif may_replace and set(volumes) <= set(backed_up):
                 found.add(copies.Replica(job, volumes))
@@ -77,18 +81,18 @@ class OldReplicas:
         return found
 
 
-def failing_jobs(api: Api, vmid: int, saved: Saved, layout: Layout) -> Iterable[Finding]:
+def failing_jobs(view: ClusterView, vmid: int, saved: Saved, layout: Layout) -> Iterable[Finding]:
     """Warn of volumes that are restored to a storage from which they cannot be replicated."""
     places = {**layout.placed, **layout.moves}
     storages = {slot: places[slot] for slot in copies.replicated(saved) if slot in places}
-    return copies.Pools(api).unfit(runs.configured(api, vmid), storages)
+    return warn_of_failing_jobs(view, view.list_jobs(vmid), storages)
 
 
 def survivors(api: Api, entry: Entry, local: Collection[str]) -> list[str]:
     """Return where the old data is after a failed restore. C(local): the volumes that are left on the guest's node."""
-    places, pools = {entry.node: local}, copies.Pools(api)
-    for job in runs.configured(api, entry.vmid):
-        places[job.target] = pools.all_volumes(job.target, entry.vmid)
+    places, view = {entry.node: local}, ClusterView(api)
+    for job in view.list_jobs(entry.vmid):
+        places[job.target] = view.find_replica_volumes(job.target, entry.vmid)
     return [f"{listed(volumes)} on {node}" for node, volumes in places.items() if volumes]
 
 
@@ -98,8 +102,9 @@ def renew(api: Api, entry: Entry) -> list[str]:
         return []
     warnings: list[str] = []
     # after a failover, a replica is the guest's own volume
-    if located.guests(api).get(str(entry.vmid), {}).get("node") == entry.node:
-        for job in runs.of_guest(api, entry.node, entry.vmid):
+    view = ClusterView(api)
+    if view.guests.get(str(entry.vmid), entry.guest.on("")).node == entry.node:
+        for job in view.list_job_states(entry.node, entry.vmid):
             warnings += _renew_one(api, entry, job)
     runs.resume(api, entry.paused)
     return warnings

@@ -10,29 +10,30 @@ belong to nothing.
 
 from __future__ import annotations
 
-import contextlib
 import re
 import uuid
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from itertools import islice
 from typing import Any
 
 from ..api.connection import Api
+from ..control import power, settling
+from ..control.tasks import await_tasks
 from ..core.errors import ApiError, ProxmoxError, TaskError, writing
 from ..core.kinds import TAGS
 from ..core.wait import Deadline
-from ..guests.content_types import generic
-from ..guests.startup import Startup
-from ..guests.storages import read_guest_storages
+from ..guests.content_types import generic, is_for_guests
+from ..guests.guest import Guest
 from ..lease.identity import Run
 from ..node.files import write
 from ..node.machine import Machine
 from ..resources.backups.catalog import Backup, reason
 from ..resources.backups.saved import COPY_NOTE, Saved
-from ..resources.guests import located, settling
 from ..resources.guests.options.tags import select_own_tags
 from ..resources.new_vmids import NewVmids
 from ..resources.replication import runs
+from ..view.cluster import ClusterView
+from ..view.tasks import Task
 from . import isolation, replicas
 from .journal import Entry, Journal
 from .space import Layout
@@ -52,21 +53,21 @@ class Restorer:
         text = self.machine.read(entry.file)
         return None if text is None else Saved(entry.type, text)
 
-    def existing(self, row: located.Row) -> Saved:
+    def existing(self, guest: Guest) -> Saved:
         """The list of guests is some seconds behind, and the API does not show all of a configuration."""
-        return self.config(Entry(int(row["vmid"]), row["type"], row["node"], "", "")) or Saved(row["type"], "")
+        return Saved(guest.kind.type, self.machine.read(guest.config_file) or "")
 
     def entry(self, vmid: int, node: str, backup: Backup, layout: Layout, **more: Any) -> Entry:
         found = Entry(vmid, backup.type, node, backup.volume, Run.current().id, layout.storages, **more)
-        found.tasks = [row["upid"] for row in self._tasks(found)]
+        found.tasks = [task.upid for task in self._tasks(found)]
         listings = self._list_storages(found)
         found.volumes = [volume for volumes in listings.values() for volume in volumes]
         # Proxmox calls a storage inactive after one failed check, and it may be back for the clean-up
         unlisted = set(found.storages) - listings.keys()
         if found.type == "lxc" and self.config(found) is None:
             # without a container, its volumes count as images (list_volumes in PVE/Storage/Plugin.pm)
-            rows = (row for row in self.api.get("/storage") if row["storage"] in found.storages)
-            unlisted |= {row["storage"] for row in rows if "images" not in generic(row.get("content"))}
+            view = ClusterView(self.api)
+            unlisted |= {name for name in found.storages if "images" not in generic(view.get_storage(name).content)}
         found.unlisted = sorted(unlisted)
         found.firewall = self.machine.lstat(_firewall(found)) is not None
         return found
@@ -112,19 +113,15 @@ class Restorer:
         entry.restored, entry.tasks = True, []
         self.journal.put(entry)
 
-    def running(self, path: str) -> bool:
-        return bool(settling.current(self.api, path)[1]["status"] == "running")
-
-    def switch(self, path: str, running: bool, down: int | None = None) -> None:
-        path = settling.until_settled(self.api, path, Deadline(self.api.patience))
-        # a guest that is about to start would count as stopped
-        path = settling.until_settled(self.api, path, Deadline(settling.SECONDS), started=not running)
-        if self.running(path) is not running:
-            settling.switch(self.api, path, running, down)
+    def running(self, guest: Guest) -> bool:
+        return settling.follow(self.api, guest)[1].has_process
 
     def stop(self, entry: Entry) -> None:
-        saved = self.config(entry)
-        self.switch(entry.path, False, Startup.read(saved.settings.get("startup") if saved else None).down)
+        guest = settling.until_settled(self.api, entry.guest, Deadline(self.api.patience))
+        # a guest that is about to start would count as stopped
+        guest = settling.until_settled(self.api, guest, Deadline(settling.SECONDS), started=True)
+        if self.running(guest):
+            power.stop(self.api, guest, self.existing(guest).config.startup.down)
 
     # -- temporary copies
 
@@ -140,10 +137,11 @@ class Restorer:
         return entry
 
     def claimed_vmids(self) -> set[int]:
-        used = {*map(int, located.guests(self.api)), *self.journal.read().restores}
+        view = ClusterView(self.api)
+        used = {*map(int, view.guests), *self.journal.read().restores}
         # a permission would open the copy and go with it, and HA would start it before it is cut off
         claims = [row["path"] for row in self.api.get("/access/acl")]
-        claims += [row["sid"] for row in self.api.get("/cluster/ha/resources")]
+        claims += view.ha_resources
         used |= {int(found[1]) for one in claims if (found := re.fullmatch(r"(?:/vms/|vm:|ct:)(\d+)", one))}
         return used
 
@@ -151,7 +149,7 @@ class Restorer:
         """Proxmox attaches all volumes with its VMID to a restored VM, so their owner would lose them with the copy."""
         used = self.claimed_vmids()
         mark = f"{COPY_NOTE} {uuid.uuid4().hex}. It is removed by the next drill or restore."
-        limits = NewVmids.read(self.api, self.machine)
+        limits = NewVmids.read(ClusterView(self.api, self.machine))
         for vmid in (one for one in islice(limits.spares(first), _SPARES) if one not in used):
             entry = self.entry(vmid, node, backup, layout, mark=mark)
             if not (entry.volumes or entry.firewall):
@@ -177,13 +175,13 @@ class Restorer:
         saved = self.config(entry)
         if entry.restored:
             return WAITING if saved else NOTHING
-        tasks = [row for row in self._tasks(entry) if row["upid"] not in entry.tasks]
-        restores = sorted((row for row in tasks if row["type"].endswith("restore")), key=lambda row: row["starttime"])
+        tasks = [task for task in self._tasks(entry) if task.upid not in entry.tasks]
+        restores = [task for task in tasks if task.action == "restore"]
         if saved is None:
             return NOTHING
         if entry.mark and f"#{entry.mark}" in saved.lines:
             return COPY
-        if restores[1:] or any(row["type"].endswith("create") for row in tasks):
+        if restores[1:] or any(task.action == "create" for task in tasks):
             # an entry stands for one task, so somebody else has used the VMID since
             return NOTHING
         status = self._status(entry, restores[-1]) if restores else ""
@@ -195,16 +193,17 @@ class Restorer:
             return NOTHING
         return UNFINISHED if status.startswith(("OK", "WARNINGS")) else ORIGINAL
 
-    def _status(self, entry: Entry, task: Mapping[str, Any]) -> str:
+    def _status(self, entry: Entry, task: Task) -> str:
         """The list shows a task as running until pvedaemon or pvestatd has noticed its end."""
-        if task.get("endtime") and task.get("status"):
-            return str(task["status"])
-        now = self.api.get(f"/nodes/{entry.node}/tasks/{task['upid']}/status")
+        if task.ended and task.status:
+            return task.status
+        now = self.api.get(f"/nodes/{entry.node}/tasks/{task.upid}/status")
         return str(now.get("exitstatus", "")) if now["status"] == "stopped" else "RUNNING"
 
     def settle(self, entry: Entry) -> str:
         """Completes or removes what an entry has left, and returns the verdict."""
-        self._await_tasks(entry)
+        if not entry.restored:
+            await_tasks(self.api, [task for task in self._tasks(entry) if task.is_working])
         verdict = self.verdict(entry)
         if verdict == UNFINISHED:
             self.finish(entry)
@@ -212,14 +211,14 @@ class Restorer:
             self._destroy(entry)
         elif verdict == STUB:
             self._remove_stub(entry)
-        elif verdict == NOTHING and entry.mark and str(entry.vmid) not in located.guests(self.api):
+        elif verdict == NOTHING and entry.mark and str(entry.vmid) not in ClusterView(self.api).guests:
             self._remove_volumes(entry)
         elif verdict == ORIGINAL:
             if (self.config(entry) or Saved(entry.type, "")).settings.get("lock") == "create" and entry.replaced:
                 self._remove_volumes(entry)
                 self._unlock(entry, "create")
             if entry.stopped:
-                self.switch(entry.path, True)
+                power.start(self.api, entry.guest)
         if verdict not in (UNFINISHED, WAITING):
             self.give_up(entry)
         return verdict
@@ -228,13 +227,6 @@ class Restorer:
         """Forget a restore that has not happened. The replicas stay."""
         runs.resume(self.api, entry.paused)
         self.journal.drop(entry.vmid)
-
-    def _await_tasks(self, entry: Entry) -> None:
-        """Not for consoles, which stay open."""
-        for row in self._tasks(entry) if not entry.restored else ():
-            if not row.get("endtime") and not re.search("vnc|spice|term", row["type"]):
-                with contextlib.suppress(TaskError):
-                    self.api.client.task(row["upid"], self.api.patience)
 
     def _destroy(self, entry: Entry) -> None:
         # a backup job for all guests has no task with this VMID
@@ -245,8 +237,8 @@ class Restorer:
         Deadline(self.api.patience).until(f"the backup of the copy {entry.vmid} to end", free, interval=2)
         self._unlock(entry, "create")
         self._isolate(entry)
-        if self.running(entry.path):
-            self.api.post(f"{entry.path}/status/stop")
+        if self.running(entry.guest):
+            power.turn_off(self.api, entry.guest)
         self.api.delete(entry.path)
         # Proxmox only warns of a volume that it cannot remove
         self._remove_volumes(entry)
@@ -277,18 +269,17 @@ class Restorer:
 
         Others than its own storages only matter to a copy, and a damaged pool may hang.
         """
-        found = {}
-        for storage in read_guest_storages(self.api, entry.node).values():
+        view, found = ClusterView(self.api), {}
+        for storage in view.read_guest_storages_on(entry.node).values():
             if storage.is_active and (everywhere or entry.mark or storage.name in entry.storages):
-                rows = self.api.get(f"/nodes/{entry.node}/storage/{storage.name}/content", vmid=entry.vmid)
-                own = (one for one in rows if str(one.get("vmid")) == str(entry.vmid))
+                volumes = view.list_volumes(entry.node, storage.name, vmid=entry.vmid)
                 found[storage.name] = [
-                    str(one["volid"]) for one in own if {"images", "rootdir"} & generic(one.get("content"))
+                    one.id for one in volumes if one.vmid == str(entry.vmid) and is_for_guests(one.content)
                 ]
         return found
 
-    def _tasks(self, entry: Entry) -> list[Mapping[str, Any]]:
-        return list(self.api.get(f"/nodes/{entry.node}/tasks", vmid=entry.vmid, source="all"))
+    def _tasks(self, entry: Entry) -> list[Task]:
+        return ClusterView(self.api).list_tasks(entry.node, vmid=entry.vmid)
 
 
 def _firewall(entry: Entry) -> str:

@@ -6,22 +6,22 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
 from ..api.connection import Api
+from ..control.start_order import Start, Starts, group_by_order, start_in_order
 from ..core import wording
 from ..core.changes import judge
 from ..core.errors import ProxmoxError
 from ..core.history import recording
 from ..guests import identity
-from ..guests.startup import Startup
 from ..node.machine import Machine
 from ..resources.backups.catalog import reason
 from ..resources.backups.saved import Saved
-from ..resources.guests import located
 from ..resources.replication import runs
+from ..view.cluster import ClusterView
 from .journal import Entry
 from .planning import Job, RestorePlan
 from .replicas import OldReplicas
@@ -121,7 +121,7 @@ def carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
 def _make_way(restorer: Restorer, job: Job, entry: Entry) -> None:
     """Record the entry, let replication come to rest, and only then shut the guest down."""
     api = restorer.api
-    entry.paused = [one.id for one in runs.configured(api, job.vmid) if one.enabled]
+    entry.paused = [one.id for one in ClusterView(api).list_jobs(job.vmid) if one.enabled]
     restorer.journal.put(entry)
     try:
         runs.pause(api, entry.paused)
@@ -151,32 +151,25 @@ def _overwriting(restorer: Restorer, job: Job, entry: Entry) -> dict[str, bool]:
 
 
 def _start(module: Any, session: Session, starts: Mapping[int, bool], predicted: list[Job]) -> None:
-    """In the order of the whole cluster. One that fails does not hold up the others."""
-    restorer = session.restorer
-    entries = {vmid: session.waiting[vmid] for vmid, start in starts.items() if start}
-    # the HA manager may have moved some of them
-    rows = located.guests(restorer.api) if entries else {}
-    guests = {
-        vmid: restorer.existing(rows[str(vmid)]) if str(vmid) in rows else Saved(one.type, "")
-        for vmid, one in entries.items()
-    }
-    guests = {vmid: one for vmid, one in guests.items() if not one.on("template")}
-    guests |= {job.vmid: job.saved for job in predicted}
-    order = {vmid: Startup.read(saved.settings.get("startup")) for vmid, saved in guests.items()}
-    failed: dict[int, str] = {}
-    delay = 0
-    for vmid in sorted(guests, key=lambda one: (order[one].order, one)):
-        try:
-            if vmid in entries and restorer.running(entries[vmid].path):
-                continue
-            if not module.check_mode:
-                time.sleep(delay)
-                restorer.switch(entries[vmid].path, True)
-                delay = order[vmid].up
-            session.changes.append(wording.guest({"action": "start", "vmid": vmid, "name": guests[vmid].name}, "start"))
-        except ProxmoxError as error:
-            failed[vmid] = f"guest {vmid} {guests[vmid].name} is restored, but does not start: {reason(error)}"
+    restorer, view = session.restorer, ClusterView(session.restorer.api, session.restorer.machine)
+    due = [Start(job.guest, job.saved.config.startup) for job in predicted]
+    for vmid in filter(starts.get, starts):
+        # the HA manager may have moved it
+        guest = view.guests.get(str(vmid), session.waiting[vmid].guest)
+        config = view.read_settings(guest)
+        if not config.is_template and not (module.check_mode and restorer.running(guest)):
+            due.append(Start(replace(guest, name=config.name), config.startup))
+    outcome = Starts([start.guest for group in group_by_order(due) for start in group])
+    if not module.check_mode:
+        outcome = start_in_order(restorer.api, due)
+    for guest in outcome.started:
+        session.changes.append(wording.guest({"action": "start", "vmid": int(guest.vmid), "name": guest.name}, "start"))
     if starts and not module.check_mode:
-        restorer.journal.drop(*starts.keys() - failed.keys())
+        restorer.journal.drop(*(vmid for vmid in starts if str(vmid) not in outcome.failures))
+    failed = [
+        f"guest {start.guest.vmid} {start.guest.name} is restored, but does not start: {reason(error)}"
+        for start in due
+        if (error := outcome.failures.get(start.guest.vmid))
+    ]
     if failed:
-        raise ProxmoxError("; ".join(failed.values()), hint="Correct that and run again, or set start: false for it.")
+        raise ProxmoxError("; ".join(failed), hint="Correct that and run again, or set start: false for it.")

@@ -15,12 +15,13 @@ from ..api.connection import Api
 from ..core import wording
 from ..core.errors import ProxmoxError
 from ..core.findings import listed
+from ..guests.guest import Guest
 from ..lease.identity import Run
 from ..lease.lock import held
 from ..node.machine import Machine
 from ..resources.backups.catalog import reason
 from ..resources.backups.taking import PATIENCE
-from ..resources.guests import located
+from ..view.cluster import ClusterView
 from .journal import Entry
 from .restorer import COPY, STUB, UNFINISHED, WAITING, Restorer
 
@@ -38,7 +39,7 @@ class Session:
 
     restorer: Restorer
     changes: list[dict[str, Any]] = field(default_factory=list)
-    present: dict[int, located.Row] = field(default_factory=dict)
+    present: dict[int, Guest] = field(default_factory=dict)
     waiting: dict[int, Entry] = field(default_factory=dict)
 
 
@@ -64,25 +65,25 @@ def opened(module: Any, api: Api, machine: Machine, purpose: str, *, alone: bool
 def _recover(module: Any, session: Session) -> None:
     """Entries of this run belong to its modules on other nodes, which are still at work."""
     restorer, hidden = session.restorer, set()
-    rows, entries = located.guests(restorer.api), restorer.journal.read().restores.values()
-    away = {row["node"] for row in restorer.api.get("/nodes") if row["status"] == "offline"} if entries else set()
+    view, entries = ClusterView(restorer.api), restorer.journal.read().restores.values()
     for entry in entries:
-        if (row := rows.get(str(entry.vmid))) and row["type"] == entry.type and row["node"] != entry.node:
+        guest = view.guests.get(str(entry.vmid))
+        if guest and guest.kind.type == entry.type and guest.node != entry.node:
             # somebody has moved it, or used the VMID. What the entry knows of tasks and volumes does not hold there.
-            entry.node, entry.storages = row["node"], []
+            entry.node, entry.storages = guest.node, []
             if not (entry.mark or entry.restored):
                 if not module.check_mode:
                     restorer.give_up(entry)
                 continue
         own = entry.run == Run.current().id and entry.node != restorer.api.client.node
-        if entry.node in away and not entry.restored:
+        if view.is_offline(entry.node) and not entry.restored:
             module.warn(
                 f"An interrupted restore of the VMID {entry.vmid} has to wait for {entry.node}, which is offline."
             )
-        if entry.restored and row and row["type"] == entry.type:
+        if entry.restored and guest and guest.kind.type == entry.type:
             session.waiting[entry.vmid] = entry
             continue
-        if own or entry.node in away:
+        if own or view.is_offline(entry.node):
             hidden |= {entry.vmid} if entry.mark else set()
             continue
         try:
@@ -104,5 +105,4 @@ def _recover(module: Any, session: Session) -> None:
         if verdict in _ACTIONS:
             action = _ACTIONS[verdict]
             session.changes.append(wording.guest({"action": action, "vmid": entry.vmid}, action))
-    rows = located.guests(restorer.api) if entries else rows
-    session.present = {int(vmid): row for vmid, row in rows.items() if int(vmid) not in hidden}
+    session.present = {int(vmid): guest for vmid, guest in view.fresh().guests.items() if int(vmid) not in hidden}

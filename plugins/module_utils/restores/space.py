@@ -8,16 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from functools import partial
 from typing import Any
 
-from ..api.connection import Api
-from ..core import units
 from ..core.findings import Finding, Invalid, expected, missing
 from ..guests import storage_types
 from ..guests.guest import KINDS
-from ..guests.lazy import LazyLookup
-from ..guests.storages import FreeSpace, read_guest_storages, read_node_storages
 from ..guests.volume_id import VolumeId
 from ..resources.backups.catalog import Backup, Catalog
 from ..resources.backups.saved import Saved, Volume
@@ -67,22 +62,20 @@ class Layout:
 
 
 class Space:
-    """Counts down what the restores of one run take. C(checked): whether room matters. C(strict): for all that they may take."""
+    """What a restore needs of the storages. C(checked): whether room matters."""
 
-    def __init__(self, api: Api, catalog: Catalog, *, checked: bool = True, strict: bool = False) -> None:
-        self.api, self.catalog, self.checked, self.strict = api, catalog, checked, strict
-        self._enabled = LazyLookup(partial(read_guest_storages, api))
-        self._all_enabled = LazyLookup(partial(read_node_storages, api))
-        self._space = FreeSpace()
+    def __init__(self, catalog: Catalog, *, checked: bool = True) -> None:
+        self.catalog, self.view, self.checked = catalog, catalog.view, checked
 
     def findings(self, node: str, backup: Backup, saved: Saved, layout: Layout) -> Iterator[Finding]:
+        """Yield why a node cannot restore the backup, whatever room it has."""
         if node not in self.catalog.nodes(backup.storage) or not (backup.shared or node == backup.node):
             yield Finding("", f"{node} cannot read the {backup}")
         if saved.type == "lxc":
             yield from self._unfit_for_container(saved, layout)
-        kind, enabled = KINDS[saved.type], self._enabled.get(node)
+        kind, enabled = KINDS[saved.type], self.view.read_guest_storages_on(node)
         if not enabled.keys() >= set(layout.storages):
-            enabled = self._all_enabled.get(node)
+            enabled = self.view.read_storages_on(node)
         for storage in layout.storages:
             status = enabled.get(storage)
             if status is None:
@@ -93,38 +86,30 @@ class Space:
                 yield Finding("", problem, "Map it to another one")
             elif not status.is_active:
                 yield Finding("", f"the storage {storage} is not active on {node}")
-            elif self.checked and status.total:
-                free = self._space.count_free_bytes(status)
-                least, most = self._need(storage, backup, saved, layout)
-                if most > free:
-                    need = units.size(least) if least > free else f"up to {units.size(most)}"
-                    problem = f"it needs {need} on the storage {storage} of {node}, which has {units.size(free)} left"
-                    hint = "Free some space, or map the storage to another one"
-                    yield Finding("", problem, hint, warning=least <= free and not self.strict)
 
     def _unfit_for_container(self, saved: Saved, layout: Layout) -> Iterator[Finding]:
         for volume in saved.allocated:
             first = layout.placed[volume.slot]
-            able = storage_types.abilities(self.catalog.definitions.get(first, {}))
+            able = self.view.get_storage(first).abilities
             if saved.on("template") and able and not able.base_volumes:
                 yield Finding("", f"the storage {first} cannot hold {volume} of a template", "Map it to another one")
             for storage in sorted({first, layout.moves.get(volume.slot, first)}):
-                if _is_unlimited(volume) and storage_types.needs_size(self.catalog.definitions.get(storage, {})):
+                if _is_unlimited(volume) and self.view.get_storage(storage).needs_size:
                     problem = f"{volume} has no size limit, which the storage {storage} requires"
                     yield Finding("", problem, "Map it to a ZFS storage or a directory")
 
-    def take(self, node: str, backup: Backup, saved: Saved, layout: Layout) -> None:
-        for storage in layout.storages:
-            self._space.take(self._enabled.get(node)[storage], self._need(storage, backup, saved, layout)[0])
+    def measure(self, backup: Backup, saved: Saved, layout: Layout) -> dict[str, tuple[int, int]]:
+        """Return C(space) of its C(Needs)."""
+        return {storage: self._need(storage, backup, saved, layout) for storage in layout.storages if self.checked}
 
     def _need(self, storage: str, backup: Backup, saved: Saved, layout: Layout) -> tuple[int, int]:
         """At least and at most. A backup server lists the files of a container, but the whole disks of a VM."""
         slots = {slot for one in (layout.placed, layout.moves) for slot, target in one.items() if target == storage}
         full = sum(one.size for one in saved.allocated if one.slot in slots)
-        able = storage_types.abilities(self.catalog.definitions[storage])
+        able = self.view.get_storage(storage).abilities
         if able and able.reserves_for(saved.type):
             return full, full
-        whole, on_server = slots == set(layout.placed), self.catalog.definitions[backup.storage]["type"] == "pbs"
+        whole, on_server = slots == set(layout.placed), self.view.get_storage(backup.storage).type == "pbs"
         if whole and on_server and saved.type == "lxc":
             return backup.size, backup.size
         least = backup.size if whole and not on_server else 0

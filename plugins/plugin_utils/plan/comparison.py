@@ -34,6 +34,7 @@ from ..phases import (
 )
 from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
+from ..validation.declared import index_interfaces
 from . import approval, hook_lines, pending, postponement, releases
 from .lines import Kind, Line, complete, line, remark
 from .schedule import PLAN, Schedule
@@ -44,6 +45,7 @@ COMPARED = "__pve_compared"
 POSTPONE = "postpone"
 _OF_CLUSTER = "the settings of the whole cluster, because no member is part of this run"
 _WITHOUT_QUORUM = "the settings of the whole cluster, because no member with quorum is part of this run"
+_OF_VLANS = ("type", "bridge_ports", "bridge_vlan_aware", "bridge_vids", "extra")
 _API = {"nodes": ("pve-cluster", "pvedaemon", "pveproxy"), "servers": ("proxmox-backup", "proxmox-backup-proxy")}
 _TAGS = {tag for step in registry.STEPS.values() for tag in step.phase.tags or [step.phase.name]}
 
@@ -229,6 +231,21 @@ def _joining(run: Run) -> list[str]:
     return [str(host.values["pve_host_name"]) for host in outside if "pve_cluster_name" in host.values]
 
 
+def _describe_nodes(run: Run) -> dict[str, Data]:
+    """Return what the choice of a node for a guest depends on, as the earlier phases of the run will leave it."""
+    nodes: dict[str, Data] = {}
+    for host in (run.host(name) for name in taking_part(run) if name in run.nodes):
+        rows = host.values.read("pve_network_interfaces").value if "network" in _selected(run) else None
+        interfaces = index_interfaces(rows if isinstance(rows, list) else ())
+        nodes[str(host.values["pve_host_name"])] = {
+            "memory": host.seen.get("memory", {}).get("total"),
+            "interfaces": {
+                name: {key: row[key] for key in _OF_VLANS if key in row} for name, row in interfaces.items()
+            },
+        }
+    return nodes
+
+
 @PHASE.step("planned_changes", reads=True)
 def check(host: Host) -> Work:
     node, kinds = host.seen, _kinds(host)
@@ -242,6 +259,8 @@ def check(host: Host) -> Work:
             arguments["tracking"] = [{**one, "unapproved": approval.required(host)} for one in requests]
         if "nodes" in kinds and (joining := _joining(host.run)):
             arguments["joining"] = joining
+        if any(entry["modules"].keys() & {"vm", "container", "ha", "ha_resource"} for entry in entries):
+            arguments["nodes"] = _describe_nodes(host.run)
         if "nodes" in kinds and host is _first(host.run) and not host.run.variables.get("__pve_planning"):
             arguments["wait"] = True
         yield Call({**arguments, "return_warnings": True}, returns={"declared": lines})

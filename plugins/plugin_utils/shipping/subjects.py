@@ -55,7 +55,12 @@ def _unused(module: str, arguments: Mapping[str, Any]) -> list[str]:
     takes_back = any("take_back_from" in options for options in calls)
     excludes = any(batch.EXCLUDED in step["modules"] for step in arguments["steps"])
     excludes |= any(request.get("excluded") for request in arguments.get("tracking", ()))
+    removes_osds = any((step["modules"].get("ceph_osd") or {}).get("state") == "absent" for step in arguments["steps"])
+    names = {name for step in arguments["steps"] for name in step["modules"]}
+    of_cluster = "ha" in names or any(not name.startswith("pbs_") for name in batch.runners(names))
     return [
+        *(() if of_cluster else ("module_utils.resources.relations.cluster_state",)),
+        *(() if removes_osds else ("module_utils.ceph.osd.neighbors",)),
         *(() if excludes else ("module_utils.resources.exclusion",)),
         *(() if takes_back else ("module_utils.disks.take_back", "module_utils.ceph.osd.take_back")),
         "module_utils.ceph.osd.apply",

@@ -6,17 +6,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from ...module_utils.core.resource import Item, Resource
+from ...module_utils.guests.needs import Needs
 from ...module_utils.node.interfaces import terms
 from ...module_utils.resources.ceph.pools import CephPool
 from ...module_utils.resources.ha import placement
 from ...module_utils.resources.ha.objects import HaResource, HaRule
-from ...module_utils.resources.relations.state import KnownGuest
-from ...module_utils.resources.replication.job_state import Job
+from ...module_utils.resources.relations.cluster_state import KnownGuest
 from ...module_utils.resources.storage import Storage
+from ...module_utils.view.fit import Obstacle, check_vlans, lacking_bridge
+from ...module_utils.view.replication import Job
 from ..backups import storages as backups
 from .inventory import Host, Inventory
 from .resources import readable
@@ -31,6 +33,17 @@ def _rows(host: Host, variable: str) -> list[Item]:
     if variable in host.broken:
         return []
     return [dict(row) for row in host.get(variable, ()) if isinstance(row, Mapping)]
+
+
+def index_interfaces(rows: Iterable[Item]) -> dict[str, Item]:
+    """Return the network interfaces of an inventory by name, as they will be."""
+    found = {}
+    for row in map(dict, rows):
+        row["type"] = terms.type_of(row)
+        if row["type"] == "bridge" and not terms.given(row, "bridge_vids"):
+            row["bridge_vids"] = "2-4094"
+        found[str(row.get("name"))] = row
+    return found
 
 
 class DeclaredState:
@@ -62,20 +75,23 @@ class DeclaredState:
         node = self._guests.get(vmid, {}).get("node")
         return {node} if node in self._nodes else self.nodes()
 
+    def list_obstacles(self, needs: Needs, node: str) -> list[Obstacle]:
+        """A node that declares no bridge at all has its network from elsewhere."""
+        own = self.interfaces(node) if node in self._nodes else {}
+        obstacles = list(check_vlans(needs, node, own))
+        for bridge in sorted({nic.bridge for nic in needs.nics} - own.keys()):
+            has_others = any("bridge" in str(row["type"]).lower() for row in own.values())
+            if has_others and any(bridge in self.interfaces(other) for other in self._nodes):
+                obstacles.append(lacking_bridge(node, bridge))
+        return obstacles
+
     def lagging_jobs(self, vmid: str) -> list[Job]:
         return []
 
     def interfaces(self, node: str) -> Mapping[str, Item]:
-        return self._inventory.once(("interfaces of", node), (), lambda: self._interfaces(node))
-
-    def _interfaces(self, node: str) -> dict[str, Item]:
-        found = {}
-        for row in _rows(self._nodes[node], _INTERFACES):
-            row["type"] = terms.type_of(row)
-            if row["type"] == "bridge" and not terms.given(row, "bridge_vids"):
-                row["bridge_vids"] = "2-4094"
-            found[str(row.get("name"))] = row
-        return found
+        return self._inventory.once(
+            ("interfaces of", node), (), lambda: index_interfaces(_rows(self._nodes[node], _INTERFACES))
+        )
 
     def _storages(self) -> dict[str, Item]:
         found: dict[str, Item] = {name: {"type": kind} for name, kind in _INSTALLED.items()}

@@ -12,10 +12,8 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ...api.client import Client
-from ...api.connection import Api
 from ...core.errors import ApiError, InputError, ProxmoxError, TaskError
 from ...core.wait import Deadline
-from ...lease.away import in_maintenance
 from ...lease.lock import held
 from ...node.hardware.devices import Devices
 from ...node.machine import Machine, require_root
@@ -125,7 +123,9 @@ class OsdRun:
                     for reason in removal.unreachable(self.ceph)
                 ]
             if self.ceph and not plan.problems and any(osd.up and osd.inside for osd in removal.draining):
-                away = sorted(set(in_maintenance(Api(self.client), self.machine)) - {self.node})
+                from .neighbors import list_in_maintenance
+
+                away = list_in_maintenance(self.client, self.machine)
                 plan.problems += [
                     f"While {', '.join(away)} is in maintenance, {reason}."
                     for reason in (removal.unreachable(self.ceph, away) if away else ())

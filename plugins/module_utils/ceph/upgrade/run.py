@@ -19,13 +19,13 @@ from ...core.effects import Change, Declared
 from ...core.errors import InputError, Refused
 from ...core.findings import Finding, listed
 from ...core.wait import Deadline
-from ...lease.away import in_maintenance
 from ...lease.lock import held
 from ...node import ceph_record
 from ...node import ceph_releases as releases
 from ...node.ceph_record import Record
 from ...node.machine import Machine, require_root
 from ...node.packages import Apt
+from ...view.cluster import ClusterView
 from ..connection import Ceph, NotAvailable
 from ..health import key_advice
 from .daemons import REDUNDANT_MONITORS, Restarts
@@ -65,7 +65,7 @@ def converge(module: AnsibleModule) -> dict[str, Any]:
 
 def _away() -> Collection[str]:
     with contextlib.closing(Client(local_session(), local=True)) as client:
-        return list(in_maintenance(Api(client)))
+        return list(ClusterView(Api(client)).maintenance)
 
 
 class Upgrade:

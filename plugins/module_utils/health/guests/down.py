@@ -15,6 +15,7 @@ from ...core.errors import ProxmoxError
 from ...guests.guest import Guest
 from ...guests.values import get_switch
 from ...lease import losses
+from ...view.cluster import ClusterView
 from ..rows.guests import Down
 from .states import STARTS, last_power_task
 from .survey import Survey
@@ -43,9 +44,9 @@ def _list_guests(survey: Survey, node: str) -> Iterator[tuple[str, bool | None]]
         if affected and survey.ha_state(guest) in ("stopped", "disabled"):
             continue
         if guest.node == node and survey.text(guest):
-            has_run = was_running(survey, guest)
+            has_run = was_running(survey.view, guest)
             yield survey.title(guest), affected.start if affected and not has_run else has_run
-        elif affected and affected.start and survey.rows[guest.vmid].get("status") == "stopped":
+        elif affected and affected.start and guest.status == "stopped":
             yield survey.title(guest), True
     for vmid, affected in waiting.items():
         if affected.parked:
@@ -61,16 +62,16 @@ def _read_waiting_guests(survey: Survey, node: str) -> dict[str, losses.Affected
     return {vmid: guest for vmid, guest in recorded.items() if guest.origin == node and guest.start is not False}
 
 
-def was_running(survey: Survey, guest: Guest) -> bool | None:
+def was_running(view: ClusterView, guest: Guest) -> bool | None:
     """Return None if nothing tells."""
-    settings, status = survey.settings(guest), survey.rows[guest.vmid].get("status", "unknown")
-    if settings.is_template or survey.lock(guest) == "suspended" or survey.ha_state(guest) in ("stopped", "disabled"):
+    settings = view.read_settings(guest)
+    if settings.is_template or settings.lock == "suspended" or guest.ha_state in ("stopped", "disabled"):
         return False
-    if status != "unknown":
-        return bool(status != "stopped")
-    task = last_power_task(one for one in survey.cluster_tasks if one.node == guest.node and guest.vmid in one.vmids)
+    if guest.status != "unknown":
+        return guest.status != "stopped"
+    task = last_power_task(one for one in view.cluster_tasks if one.node == guest.node and guest.vmid in one.vmids)
     if task:
         return task.action in STARTS and not task.has_failed
-    if survey.ha_state(guest) or get_switch(settings.settings, "onboot"):
+    if guest.ha_state not in ("", "ignored") or get_switch(settings.settings, "onboot"):
         return True
     return None

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
-from functools import cache, partial
 
 from ...guests.guest import Guest
+from ...guests.needs import Needs
 from ...guests.storages import Storage
 from ..rows.guests import Lack
 from .survey import Survey
@@ -21,16 +21,15 @@ def read(survey: Survey) -> list[Lack]:
     for guest in survey.own:
         for need in dict.fromkeys(_list_needs(survey, guest)):
             users[need].append(guest)
-    list_bridges, list_mappings = cache(partial(_list_bridges, survey)), cache(partial(_list_mappings, survey))
     found = []
     for (kind, name), guests in users.items():
         if kind == "storage":
             state = describe_storage(survey, name)
         elif kind == "bridge":
-            exists = survey.machine.lstat(f"/sys/class/net/{name}") is not None or name in list_bridges()
-            state = "" if exists else "does not exist"
+            state = "" if _has_bridge(survey, name) else "does not exist"
         else:
-            state = "" if name in list_mappings(kind.removesuffix("-mapping")) else "has no entry for this node"
+            mappings = survey.view.list_mappings(survey.node, kind.removesuffix("-mapping"))
+            state = "" if name in mappings else "has no entry for this node"
         if state and (titles := _settled(survey, guests)):
             found.append(Lack(titles, kind, name, state))
     return found
@@ -45,16 +44,14 @@ def _settled(survey: Survey, guests: list[Guest]) -> dict[str, str]:
 
 def _list_needs(survey: Survey, guest: Guest) -> Iterator[tuple[str, str]]:
     settings = survey.settings(guest)
-    for disk in settings.disks_with_memory_state.values():
+    needs = Needs.of_config(guest, settings)
+    for disk in needs.disks:
         if disk.needed_storage and not (settings.is_template and disk.is_cd_drive):
             yield "storage", disk.needed_storage
-    # clones of a template may run on other nodes
-    if settings.is_template:
-        return
-    for nic in settings.nics.values():
+    for nic in needs.nics:
         if nic.bridge:
             yield "bridge", nic.bridge
-    for device in settings.passthrough.values():
+    for device in needs.devices:
         if device.mapping:
             yield f"{device.mapping_type}-mapping", device.mapping
 
@@ -73,15 +70,8 @@ def describe_storage(survey: Survey, name: str) -> str:
     return ""
 
 
-def _list_bridges(survey: Survey) -> set[str]:
+def _has_bridge(survey: Survey, name: str) -> bool:
     """Proxmox calls every VNet of the node active. The checks of SDN find one that the kernel lacks."""
-    rows = survey.probe.client.get(f"/nodes/{survey.node}/network", type="any_bridge")
-    return {row["iface"] for row in rows if row.get("active")}
-
-
-def _list_mappings(survey: Survey, kind: str) -> set[str]:
-    names = set()
-    for row in survey.probe.client.get(f"/cluster/mapping/{kind}"):
-        if any(f"node={survey.node}" in entry.split(",") for entry in row.get("map") or ()):
-            names.add(row["id"])
-    return names
+    if survey.machine.lstat(f"/sys/class/net/{name}") is not None:
+        return True
+    return bool(survey.view.read_bridges(survey.node).get(name, {}).get("active"))

@@ -83,5 +83,4 @@ class _Users:
     @cached_property
     def _replicated_here(self) -> set[str]:
         """After a failover, a job still has the guest's old node as its source."""
-        jobs = self._survey.probe.client.get("/cluster/replication")
-        return {str(job["guest"]) for job in jobs if self._survey.node in (job.get("target"), job.get("source"))}
+        return {str(job.vmid) for job in self._survey.view.jobs if self._survey.node in (job.target, job.source)}

@@ -34,7 +34,7 @@ def find_guests(survey: Survey) -> list[Guest]:
     refused = {
         one.get("sid") for one in results.values() if one.get("state") in _MOVING and one.get("exit_code") == _DIED
     }
-    return [guest for guest in moving if f"{guest.kind.ha_prefix}:{guest.vmid}" in refused]
+    return [guest for guest in moving if guest.sid in refused]
 
 
 def list_repeated_errors(survey: Survey, times: int, seconds: int) -> list[str]:

@@ -13,10 +13,11 @@ from functools import cache, partial
 from ...core.errors import ProxmoxError
 from ...guests import storage_types
 from ...guests.guest import Guest
+from ...guests.values import get_number
 from ...guests.volume_id import VolumeId
 from ...lease import losses
-from ...resources.replication.job_state import Job
-from ..check import DAY, Data
+from ...view.replication import Job
+from ..check import DAY
 from ..rows.replicas import MissingReplica, StaleReplica
 from .survey import Survey
 from .volumes import LISTING_SECONDS, is_being_changed, split_volume, would_be_listed
@@ -26,17 +27,19 @@ _OVERDUE_SECONDS = 3600
 
 
 def read(survey: Survey) -> Iterator[object]:
-    rows = survey.probe.client.get(f"/nodes/{survey.node}/replication")
+    jobs = survey.view.list_jobs_on(survey.node)
     paused = losses.read(survey.machine).list_held_paths()
     list_volumes = cache(partial(_list_volumes, survey))
     # the jobs of a node run one after the other
-    patience = DAY if any(row.get("pid") for row in rows) else _OVERDUE_SECONDS
-    for row in rows:
-        job, guest = Job.of(row), survey.guests.get(str(row["guest"]))
+    patience = DAY if any(job.running for job in jobs) else _OVERDUE_SECONDS
+    for job in jobs:
+        guest = survey.guests.get(str(job.vmid))
         if guest is None or job.leaving or f"/cluster/replication/{job.id}" in paused:
             continue
-        if reason := _explain_standstill(survey, job, row, patience):
-            yield StaleReplica(job.id, survey.title(guest), job.target, int(row.get("last_sync") or 0), reason)
+        if reason := _explain_standstill(survey, job, patience):
+            yield StaleReplica(
+                job.id, survey.title(guest), job.target, get_number(job.settings, "last_sync") or 0, reason
+            )
         if not job.synced:
             continue
         missing = _find_missing(survey, guest, partial(list_volumes, job.target))
@@ -58,16 +61,16 @@ def _find_missing(survey: Survey, guest: Guest, list_volumes: Callable[[str], se
     return missing
 
 
-def _explain_standstill(survey: Survey, job: Job, row: Data, patience: int) -> str:
+def _explain_standstill(survey: Survey, job: Job, patience: int) -> str:
     """Return why a job does not run, or nothing. A job that fails has its own check."""
     if not job.enabled:
         return "is disabled"
     if job.failures:
         return ""
-    due = int(row.get("next_sync") or 0)
+    due = get_number(job.settings, "next_sync")
     if not due:
         return "has a schedule without a next run"
-    if not row.get("last_try"):
+    if not job.settings.get("last_try"):
         # 'pvesr schedule-now' also resets the last try, and does not record when
         file = survey.machine.lstat(CONFIG)
         if job.synced or file is None:
@@ -94,7 +97,6 @@ def _list_volumes(survey: Survey, node: str, storage: str) -> set[str] | None:
         return None
     try:
         with survey.probe.client.limited_to(LISTING_SECONDS):
-            rows = survey.probe.client.get(f"/nodes/{node}/storage/{storage}/content")
+            return {split_volume(volume.id)[-1] for volume in survey.view.list_volumes(node, storage)}
     except ProxmoxError:
         return None
-    return {split_volume(row["volid"])[-1] for row in rows}

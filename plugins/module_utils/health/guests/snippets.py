@@ -11,7 +11,7 @@ import stat
 from collections.abc import Iterator
 
 from ...core.timed_calls import TimedCalls
-from ...guests.config import Section
+from ...guests.needs import Needs
 from ...guests.values import split_keys
 from ...node import hangs
 from ..rows.volumes import LostSnippet
@@ -22,23 +22,13 @@ from .volumes import is_being_changed
 def read(survey: Survey) -> Iterator[LostSnippet]:
     files = _Files(survey)
     for guest in survey.own:
-        for volume, is_script in _list_snippets(survey.settings(guest)):
-            state = files.describe(volume, is_script=is_script)
+        needs = Needs.of_config(guest, survey.settings(guest))
+        for volume in needs.snippets:
+            state = files.describe(volume, is_script=volume == needs.hook_script)
             if state and is_being_changed(survey, guest):
                 state = None
             if state != "":
                 yield LostSnippet(guest.vmid, survey.title(guest), volume, state)
-
-
-def _list_snippets(settings: Section) -> Iterator[tuple[str, bool]]:
-    """Yield volume IDs, each with whether it is executed. Clones of a template may run on other nodes."""
-    if settings.is_template:
-        return
-    if script := settings.settings.get("hookscript"):
-        yield script, True
-    if any(disk.is_cloud_init for disk in settings.disks.values()):
-        for volume in sorted(set(split_keys(settings.settings.get("cicustom", "")).values())):
-            yield volume, False
 
 
 class _Files:

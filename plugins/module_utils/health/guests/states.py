@@ -12,11 +12,11 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from ...guests.guest import CONTAINER, KINDS, VM, Guest
 from ...guests.values import get_switch
+from ...view.tasks import Task
 from ..rows.guests import FULL_ROOT_PERCENT, HALTS, Failing, FullRoot, Lack, Locked, Paused, Stop, Stopped
 from ..rows.storages import RELIEF_PERCENT
 from . import refused_moves
 from .survey import Survey
-from .tasks import Task
 
 STARTS = ("start", "reboot")
 # After these, a guest is off because somebody has wanted it, or has not been started yet
@@ -48,16 +48,15 @@ def last_power_task(tasks: Iterable[Task]) -> Task | None:
 
 def _read_statuses(survey: Survey) -> dict[str, str]:
     """The node is only asked in case of doubt, because it then asks each of its guests."""
-    statuses = {guest.vmid: str(survey.rows[guest.vmid].get("status", "unknown")) for guest in survey.own}
+    statuses = {guest.vmid: guest.status for guest in survey.own}
     for kind in KINDS.values():
         if not any(_is_in_doubt(survey, guest, statuses[guest.vmid]) for guest in survey.own if guest.kind is kind):
             continue
         options = {"full": 1} if kind is VM else {}
-        for row in survey.probe.client.get(f"/nodes/{survey.node}/{kind.type}", **options):
-            vmid, status = str(row["vmid"]), row.get("qmpstatus") or row["status"]
+        for guest in survey.view.list_guests_on(survey.node, [kind], **options):
             # a QEMU that is too busy to answer leaves out its own status
-            if "qmpstatus" in row or status != "running" or statuses.get(vmid) not in HALTS:
-                statuses[vmid] = status
+            if guest.qemu_status or guest.status != "running" or statuses.get(guest.vmid) not in HALTS:
+                statuses[guest.vmid] = guest.qemu_status or guest.status
     return statuses
 
 
@@ -97,10 +96,9 @@ def _paused(survey: Survey, statuses: dict[str, str]) -> Iterator[Paused]:
 def _full_roots(survey: Survey) -> Iterator[FullRoot]:
     """Proxmox only knows the usage of a running container (vmstatus in PVE/LXC.pm)."""
     for guest in survey.own:
-        row = survey.rows[guest.vmid]
-        if guest.kind is not CONTAINER or not row.get("maxdisk"):
+        if guest.kind is not CONTAINER or not guest.root_size:
             continue
-        percent = 100 * int(row.get("disk") or 0) / int(row["maxdisk"])
+        percent = 100 * guest.used_root / guest.root_size
         if percent > FULL_ROOT_PERCENT - RELIEF_PERCENT:
             yield FullRoot(guest.vmid, survey.title(guest), percent)
 
@@ -142,7 +140,7 @@ def _explain_stop(survey: Survey, guest: Guest, *, at_boot: bool) -> tuple[Stop,
 def _was_there_at_boot(survey: Survey, guest: Guest) -> bool:
     """A clone, or a guest that has arrived while it was off, has no task of its own, but a new file."""
     if not survey.tasks:
-        return not any(guest.vmid in task.vmids for task in survey.cluster_tasks)
+        return not any(guest.vmid in task.vmids for task in survey.view.cluster_tasks)
     # without this task, the archive may also have dropped the one that has stopped the guest
     boot = next((task for task in survey.tasks if task.action == "startall"), None)
     file = survey.machine.lstat(guest.config_file)
@@ -154,9 +152,8 @@ def _failing(survey: Survey, lacks: Sequence[Lack]) -> Iterator[Failing]:
     refused = refused_moves.find_guests(survey)
     errors = refused_moves.list_repeated_errors(survey, _FAILED_ATTEMPTS, _RETRY_SECONDS) if refused else []
     for guest in survey.own:
-        sid = f"{guest.kind.ha_prefix}:{guest.vmid}"
         if errors and guest in refused:
-            yield Failing(sid, guest.vmid, survey.title(guest), "migrate", "; ".join(errors), has_tasks=False)
+            yield Failing(guest.sid, guest.vmid, survey.title(guest), "migrate", "; ".join(errors), has_tasks=False)
             continue
         # in the state error, HA has given up, which has its own check
         if survey.ha_state(guest) in ("", "error", "stopped", "disabled"):
@@ -168,5 +165,5 @@ def _failing(survey: Survey, lacks: Sequence[Lack]) -> Iterator[Failing]:
                 continue
             if attempts[-1].ended is None or time.time() - attempts[-1].ended < _RETRY_SECONDS:
                 need = needs.get(guest.vmid, "") if action == "start" else ""
-                yield Failing(sid, guest.vmid, survey.title(guest), action, finished[-1].status, need)
+                yield Failing(guest.sid, guest.vmid, survey.title(guest), action, finished[-1].status, need)
                 break

@@ -9,54 +9,37 @@ from __future__ import annotations
 from collections import defaultdict
 from functools import cached_property
 
-from ...guests.config import GuestConfig, Section
-from ...guests.guest import KINDS, Guest
+from ...guests.guest import Guest
+from ...view.tasks import Task
 from .. import capacity, mounts
-from ..check import Data
 from ..sources.probe import Probe
-from .tasks import Task
 
 # More than the two files of the task archive hold
 _MOST_TASKS = 5000
 
 
 class Survey:
-    """C(rows): those of C(/cluster/resources) by VMID, whose status is some seconds old."""
-
     def __init__(self, probe: Probe) -> None:
-        self.probe, self.machine, self.node = probe, probe.machine, probe.name
-        rows = probe.list_guests_and_offline_nodes()
-        self.rows: dict[str, Data] = {str(row["vmid"]): row for row in rows if row["type"] in KINDS}
-        self.guests = {vmid: Guest.from_row(self.rows[vmid]) for vmid in sorted(self.rows, key=int)}
-        self.offline = capacity.offline(rows)
-        self._texts: dict[str, str] = {}
-        self._settings: dict[str, Section] = {}
-
-    def text(self, guest: Guest) -> str:
-        """Return its configuration file, which is empty if the guest has left since it was listed."""
-        if guest.vmid not in self._texts:
-            self._texts[guest.vmid] = self.machine.read(guest.config_file) or ""
-        return self._texts[guest.vmid]
-
-    def settings(self, guest: Guest) -> Section:
-        if guest.vmid not in self._settings:
-            self._settings[guest.vmid] = GuestConfig.from_file(self.text(guest)).current
-        return self._settings[guest.vmid]
+        self.probe, self.machine, self.node, self.view = probe, probe.machine, probe.name, probe.view
+        self.offline: set[str] = set()
+        # the watch needs all resources anyway
+        if probe.is_watch or probe.may_have_offline_nodes:
+            self.offline = capacity.offline(map(dict, self.view.resources))
+        self.guests, self.text, self.settings = self.view.guests, self.view.read_file, self.view.read_settings
 
     def has_changed(self, guest: Guest) -> bool:
         """Return whether a task has worked on it since its file was read, so that a finding may be outdated."""
         return self.machine.read(guest.config_file) != self.text(guest)
 
     def lock(self, guest: Guest) -> str:
-        return self.settings(guest).settings.get("lock", "")
+        return self.settings(guest).lock
 
     def title(self, guest: Guest) -> str:
         return f"{guest.kind.noun} {guest.vmid} {self.settings(guest).name}".strip()
 
     def ha_state(self, guest: Guest) -> str:
         """Return nothing for a guest that HA leaves alone."""
-        state = str(self.rows[guest.vmid].get("hastate") or "")
-        return "" if state == "ignored" else state
+        return "" if guest.ha_state == "ignored" else guest.ha_state
 
     @cached_property
     def own(self) -> list[Guest]:
@@ -70,13 +53,9 @@ class Survey:
     def tasks(self) -> list[Task]:
         """Those of this node since it has started, the oldest first."""
         since = int(self.machine.boot_time())
-        rows = self.probe.client.get(f"/nodes/{self.node}/tasks", source="all", since=since, limit=_MOST_TASKS)
-        return sorted((Task.from_row(row) for row in reversed(rows)), key=lambda task: task.began)
-
-    @cached_property
-    def cluster_tasks(self) -> list[Task]:
-        """The running and the last 25 tasks of each node, also of one that has died. The oldest come first."""
-        return sorted(map(Task.from_row, self.probe.client.get("/cluster/tasks")), key=lambda task: task.began)
+        return sorted(
+            reversed(self.view.list_tasks(self.node, since=since, limit=_MOST_TASKS)), key=lambda task: task.began
+        )
 
     @cached_property
     def _tasks_by_guest(self) -> dict[str, list[Task]]:
@@ -95,7 +74,7 @@ class Survey:
 
     @cached_property
     def working_elsewhere(self) -> list[Task]:
-        others = (task for task in self.cluster_tasks if task.node not in (self.node, *self.offline))
+        others = (task for task in self.view.cluster_tasks if task.node not in (self.node, *self.offline))
         return [task for task in others if task.is_working]
 
     def is_busy(self, guest: Guest) -> bool:

@@ -91,12 +91,12 @@ class Contents:
             if expected and names.issuperset(expected):
                 return names
         with survey.probe.client.limited_to(LISTING_SECONDS):
-            rows = survey.probe.client.get(f"/nodes/{survey.node}/storage/{storage}/content")
-        for row in rows:
+            volumes = survey.view.list_volumes(survey.node, storage)
+        for volume in volumes:
             # the parent of a file may be a snapshot, which in turn needs the base
-            if definition["type"] not in _DIRECTORIES or not row.get("parent"):
-                self._without_base.add(row["volid"])
-        return names | {split_volume(row["volid"])[-1] for row in rows if row.get("content") != "backup"}
+            if definition["type"] not in _DIRECTORIES or not volume.details.get("parent"):
+                self._without_base.add(volume.id)
+        return names | {split_volume(volume.id)[-1] for volume in volumes if volume.content != "backup"}
 
 
 @dataclass(frozen=True)
@@ -186,7 +186,7 @@ def _losses(survey: Survey, missing: list[_Use]) -> Iterator[object]:
 
 
 def _describe_loss(survey: Survey, guest: Guest, uses: list[_Use]) -> Lost:
-    is_running = survey.rows[guest.vmid].get("status") == "running"
+    is_running = guest.status == "running"
     volume = VolumeId.parse(uses[0].disk.location)
     if volume and volume.template and all(use.has_own_volume for use in uses):
         bases = {use.disk.slot: f"{use.disk.needed_storage}:{split_volume(use.disk.location)[0]}" for use in uses}

@@ -12,11 +12,12 @@ from typing import TYPE_CHECKING, cast
 
 from ...api import status
 from ...api.client import Client
+from ...api.connection import Api
 from ...api.product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT, Product
 from ...cluster.membership import parse_json
 from ...core.errors import ProxmoxError
 from ...node.machine import Machine
-from .. import capacity
+from ...view.cluster import ClusterView
 from ..check import Data
 
 if TYPE_CHECKING:
@@ -101,20 +102,13 @@ class Probe:
         return not all(one.get("online") for one in members.values())
 
     @cached_property
-    def resources(self) -> list[capacity.Row]:
-        """The last status of an offline node's guests is still in them."""
-        return list(self.client.get("/cluster/resources"))
-
-    def list_guests_and_offline_nodes(self) -> list[capacity.Row]:
-        """Return at least these rows of C(resources). The watch needs all of them anyway."""
-        if self.is_watch or self.may_have_offline_nodes:
-            return self.resources
-        return list(self.client.get("/cluster/resources", type="vm"))
+    def view(self) -> ClusterView:
+        return ClusterView(Api(self.client), self.machine)
 
     @cached_property
     def definitions(self) -> dict[str, Data]:
         """The storages of the cluster by name."""
-        return {row["storage"]: row for row in self.client.get("/storage")}
+        return {name: storage.settings for name, storage in self.view.storages.items()}
 
     @cached_property
     def hanging(self) -> list[StorageInfo]:

@@ -74,3 +74,13 @@ def blocked(vlans: set[int], bridge: Interface, interfaces: Mapping[str, Interfa
 def passes_none(bridge: Interface, interfaces: Mapping[str, Interface]) -> bool:
     tagged = set(range(2, _GREATEST + 1))
     return not bridge.get("bridge_vids") and blocked(tagged, bridge, interfaces) == tagged
+
+
+def find_problem(network: Mapping[str, Any], interfaces: Mapping[str, Interface]) -> tuple[str, str] | None:
+    """Return what is wrong with the bridge of a guest's interface, and a hint. Proxmox mostly starts it without a word."""
+    bridge, needed = interfaces.get(str(network.get("bridge")), {}), of_guest(network)
+    if lost := blocked(needed, bridge, interfaces):
+        return f"does not carry {text(lost)}, so this traffic never leaves the node", "Add it to bridge_vids"
+    if network.get("trunks") and bridge.get("type") == "bridge" and not is_aware(bridge):
+        return f"is not VLAN-aware, so the guest does not start with {text(needed)} as trunks", "Set bridge_vlan_aware"
+    return None

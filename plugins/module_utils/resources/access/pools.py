@@ -23,6 +23,7 @@ from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, listed, missing
 from ...core.kinds import BOOL, SET, VMIDS
 from ...core.resource import Field, Item, Reference, Resource, Variant
+from ...view.cluster import ClusterView
 from ..cluster import Guest
 from ..member_lists import MemberList
 from ..sdn.objects import Vnet
@@ -163,8 +164,8 @@ class Pool(Emptied):
             before = change.present.values.get("network", ()) if change.present else ()
             if set(change.to_set.get("network") or ()) - set(before):
                 yield from on_all_nodes(api, change, "network", "a VNet in a pool", _VNETS)
-        rows = api.get(Guest.path, type="vm") if any(change.to_set.get("vms") for change in changes) else ()
-        pools = {int(row["vmid"]): row.get("pool") for row in rows}
+        guests = ClusterView(api).guests if any(change.to_set.get("vms") for change in changes) else {}
+        pools = {int(vmid): guest.pool or None for vmid, guest in guests.items()}
         yield from self._moves(changes, pools)
         self._departures = list_departures(api, changes, pools)
         for change in changes:

@@ -11,11 +11,11 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from ...api.connection import Api, failure_reason
+from ...api.connection import failure_reason
 from ...core import units
 from ...core.errors import ApiError, ConnectionLost, ProxmoxError
 from ...core.findings import Invalid, missing
-from ...core.parsers import read_list
+from ...view.cluster import ClusterView
 from .saved import Saved, is_on
 
 Row = Mapping[str, Any]
@@ -65,46 +65,31 @@ def key_problem(needed: str, present: str, holder: str) -> str | None:
 class Catalog:
     """C(storages): the only ones to look at. C(vmids): the only guests that will be asked for."""
 
-    def __init__(self, api: Api, storages: Collection[str] = (), vmids: Collection[int] = ()) -> None:
-        self.api, self._only = api, storages
+    def __init__(self, view: ClusterView, storages: Collection[str] = (), vmids: Collection[int] = ()) -> None:
+        self.view, self.api, self._only = view, view.api, storages
         self._vmid = min(vmids) if len(set(vmids)) == 1 else None
         self._saved: dict[Backup, Saved] = {}
 
     @cached_property
-    def definitions(self) -> dict[str, Row]:
-        return {str(row["storage"]): row for row in self.api.get("/storage")}
-
-    @cached_property
-    def _status(self) -> dict[str, str]:
-        return {str(row["node"]): row["status"] for row in self.api.get("/nodes")}
-
-    @cached_property
-    def online(self) -> list[str]:
-        return sorted(node for node, status in self._status.items() if status != "offline")
-
-    @cached_property
     def stores(self) -> list[str]:
         """The storages for backups."""
-        rows = (row for row in self.definitions.values() if not is_on(row.get("disable")))
-        return sorted(str(row["storage"]) for row in rows if "backup" in read_list(row.get("content", "")))
+        return sorted(
+            name for name, one in self.view.storages.items() if "backup" in one.content and not one.is_disabled
+        )
 
     def nodes(self, storage: str) -> list[str]:
-        allowed = read_list(self.definitions[storage].get("nodes") or [])
-        return [node for node in self.online if node in allowed or not allowed]
-
-    def is_shared(self, storage: str) -> bool:
-        return is_on(self.definitions[storage].get("shared"))
+        return list(filter(self.view.storages[storage].is_defined_for, self.view.online_nodes))
 
     @cached_property
     def _listing(self) -> tuple[dict[int, list[Backup]], list[str]]:
         found: dict[int, list[Backup]] = {}
         problems = [missing("storage for backups", one, self.stores) for one in self._only if one not in self.stores]
         for storage in (one for one in self.stores if one in self._only or not self._only):
-            nodes, shared = self.nodes(storage), self.is_shared(storage)
+            nodes, shared = self.nodes(storage), self.view.storages[storage].is_shared
             near = sorted(nodes, key=lambda node: node != self.api.client.node)[:1]
             for node in near if shared else nodes:
                 try:
-                    rows = self.api.get(f"/nodes/{node}/storage/{storage}/content", content="backup", vmid=self._vmid)
+                    rows = [one.details for one in self.view.list_volumes(node, storage, "backup", self._vmid)]
                 except (ApiError, ConnectionLost) as error:
                     problems.append(f"the backups on {storage} cannot be listed from {node}: {reason(error)}")
                     continue
@@ -123,9 +108,10 @@ class Catalog:
         return [
             (node, storage)
             for storage in self.stores
-            if (storage in self._only or not self._only) and not (self.is_shared(storage) and self.nodes(storage))
-            for node in sorted(map(str, read_list(self.definitions[storage].get("nodes") or list(self._status))))
-            if self._status.get(node) == "offline"
+            if (storage in self._only or not self._only)
+            and not (self.view.storages[storage].is_shared and self.nodes(storage))
+            for node in self.view.nodes
+            if self.view.is_offline(node) and self.view.storages[storage].is_defined_for(node)
         ]
 
     @property
@@ -149,7 +135,7 @@ class Catalog:
     def saved(self, backup: Backup) -> Saved:
         """Reading it proves the key. Raises Invalid."""
         if backup not in self._saved:
-            present = str(self.definitions[backup.storage].get("encryption-key") or "")
+            present = str(self.view.storages[backup.storage].settings.get("encryption-key") or "")
             if problem := key_problem(backup.key, present, f"the storage {backup.storage}"):
                 raise Invalid(f"the {backup} cannot be read: {problem}", "Give the storage the key of its backups")
             try:

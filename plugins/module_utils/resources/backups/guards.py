@@ -18,6 +18,7 @@ from ...core.effects import Declared
 from ...core.errors import ApiError, InputError
 from ...core.findings import Finding, Invalid, listed
 from ...core.grouping import Sentence
+from ...view.cluster import ClusterView
 from ..cluster import KINDS
 from . import gaps
 from .catalog import Backup, Catalog, reason
@@ -51,7 +52,7 @@ class Predecessors:
 
     def find(self, api: Api, kind: str, names: Mapping[int, str]) -> Iterator[Finding]:
         """C(names): of the new guests. A backup that cannot be read may have that name."""
-        catalog = Catalog(api, vmids=names)
+        catalog = Catalog(ClusterView(api), vmids=names)
         for vmid, name in names.items():
             own = [one for one in catalog.of(vmid) if one.type == kind and not one.damaged]
             for backup in {(one.storage, one.node): one for one in reversed(own)}.values():
@@ -83,7 +84,7 @@ def unsaved(api: Api, kind: str, removals: Sequence[Change], max_age: str) -> It
     except Invalid as error:
         yield error.finding.inside("require_backup")
         return
-    catalog = Catalog(api, vmids=[int(one.key) for one in removals])
+    catalog = Catalog(ClusterView(api), vmids=[int(one.key) for one in removals])
     for change in removals:
         node = change.present.raw["location"] if change.present else ""
         guest = gaps.in_force(api, kind, node, change.key)

@@ -19,11 +19,12 @@ from ...core.errors import ProxmoxError
 from ...core.findings import Finding, Invalid, missing
 from ...core.grouping import collecting
 from ...core.kinds import parse_property_string
-from ..guests import located
-from ..guests.actions import Named, each, named
+from ...guests.guest import Guest
+from ...view.cluster import ClusterView
+from ..guests.actions import about, check_lock, each, find_named
 from . import gaps
 from .catalog import Backup, Catalog
-from .saved import COPY_NOTE, Saved, is_on
+from .saved import COPY_NOTE, Saved
 
 ARGUMENTS: dict[str, Any] = {
     "guests": {
@@ -44,20 +45,16 @@ ARGUMENTS: dict[str, Any] = {
 PATIENCE = 24 * 3600
 
 
-def name_of(guest: Named) -> str:
-    """The list of guests is some seconds behind, and makes up names."""
-    return str(guest.config.get("hostname" if guest.row["type"] == "lxc" else "name", ""))
-
-
-def _configuration(guest: Named) -> Saved:
-    return gaps.in_force(guest.api, guest.row["type"], guest.row["node"], guest.vmid)
+def _configuration(view: ClusterView, guest: Guest) -> Saved:
+    return Saved.of(guest.kind.type, view.read_config(guest, current=True).settings)
 
 
 @dataclass
 class Work:
     """C(backup): the one that is young enough, or the new one once it exists."""
 
-    guest: Named
+    view: ClusterView
+    guest: Guest
     options: Mapping[str, Any]
     backup: Backup | None
 
@@ -72,9 +69,10 @@ class Work:
         return {name: one for name, one in wanted.items() if now.get(name) != (one.strip() if name == "notes" else one)}
 
     def summary(self) -> dict[str, Any]:
-        stops = not self.before and self.options["mode"] != "snapshot" and self.guest.running
+        stops = not self.before and self.options["mode"] != "snapshot" and self.view.read_status(self.guest).is_running
         action = "update the backup of" if self.before else "back up"
-        values = {"action": action, "vmid": self.guest.vmid, "name": name_of(self.guest)}
+        # the list of guests is some seconds behind, and makes up names
+        values = {"action": action, "vmid": int(self.guest.vmid), "name": self.view.read_config(self.guest).name}
         return wording.guest(values, action, [INTERRUPTS] if stops else [])
 
     def carry_out(self, api: Api) -> None:
@@ -87,11 +85,11 @@ class Work:
             self.backup = replace(self.backup, **rest)
 
     def _take(self, api: Api, protected: bool | None) -> Backup:
-        storage, vmid = self.options["storage"], self.guest.vmid
-        catalog = Catalog(api, [storage], [vmid])
-        known, on_server = set(catalog.everything), catalog.definitions[storage]["type"] == "pbs"
+        storage, vmid = self.options["storage"], int(self.guest.vmid)
+        catalog = Catalog(ClusterView(api), [storage], [vmid])
+        known, on_server = set(catalog.everything), catalog.view.storages[storage].type == "pbs"
         api.post(
-            f"/nodes/{self.guest.row['node']}/vzdump",
+            f"/nodes/{self.guest.node}/vzdump",
             vmid=vmid,
             storage=storage,
             mode=self.options["mode"],
@@ -101,7 +99,11 @@ class Work:
             **{"notes-template": "{{guestname}}"},
             **self._without_limit(api, catalog, protected),
         )
-        new = [one for one in Catalog(api, [storage], [vmid]).everything if one.vmid == vmid and one not in known]
+        new = [
+            one
+            for one in Catalog(ClusterView(api), [storage], [vmid]).everything
+            if one.vmid == vmid and one not in known
+        ]
         if not new:
             # Proxmox answers OK for a guest that is on another node
             raise ProxmoxError(f"{storage} has no new backup.", hint="If the guest has just moved, try again.")
@@ -112,10 +114,10 @@ class Work:
 
         Another retention requires the privilege Datastore.Allocate, so it is only sent then.
         """
-        existing = [one for one in catalog.everything if one.vmid == self.guest.vmid and not one.protected]
+        existing = [one for one in catalog.everything if one.vmid == int(self.guest.vmid) and not one.protected]
         if protected or not existing:
             return {}
-        defaults = api.get(f"/nodes/{self.guest.row['node']}/vzdump/defaults", storage=self.options["storage"])
+        defaults = api.get(f"/nodes/{self.guest.node}/vzdump/defaults", storage=self.options["storage"])
         retention = parse_property_string(defaults.get("prune-backups") or "")
         limit = sum(int(count) for name, count in retention.items() if name != "keep-all")
         return {"prune-backups": "keep-all=1"} if 0 < limit <= len(existing) else {}
@@ -125,20 +127,22 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
     options = {**module.params, "storage": (module.params["storage"] or "").strip()}
     refuse(list(_misuse(options)))
     api.patience = PATIENCE
-    found, findings = named(api, _items(api, options))
-    catalog = Catalog(api, [options["storage"]] if options["storage"] else (), [one.vmid for one in found])
+    view = ClusterView(api)
+    named, findings = find_named(view, _items(view, options))
+    found = [guest for guest, _item in named]
+    catalog = Catalog(view, [options["storage"]] if options["storage"] else (), [int(one.vmid) for one in found])
     if options["storage"] and options["storage"] not in catalog.stores:
         problem = missing("storage for backups", options["storage"], catalog.stores)
         judge(module, [Finding("storage", problem, pending=True)])
-    work = [Work(guest, options, _recent(catalog, guest, options["max_age"])) for guest in found]
+    work = [Work(view, guest, options, _recent(catalog, guest, options["max_age"])) for guest in found]
     if lacking := [one.guest for one in work if not one.backup]:
         findings += [Finding("storage", text, pending=options["create"]) for text in catalog.problems]
-        findings += [finding for guest in lacking for finding in _obstacles(catalog, guest, options)]
+        findings += [finding for guest in lacking for finding in about(guest, _obstacles(catalog, guest, options))]
     judge(module, findings)
     with collecting(module.warn) as warn:
         for guest in found:
-            if left_out := gaps.left_out(_configuration(guest)):
-                warn(gaps.warning(guest.vmid, guest.title, left_out))
+            if left_out := gaps.left_out(_configuration(catalog.view, guest)):
+                warn(gaps.warning(int(guest.vmid), guest.title, left_out))
     due = [one for one in work if not one.backup or one.attributes]
     changes = [one.summary() for one in due]
     if not module.check_mode:
@@ -172,32 +176,34 @@ def _misuse(options: Mapping[str, Any]) -> Iterator[Finding]:
         yield error.finding.inside("max_age")
 
 
-def _items(api: Api, options: Mapping[str, Any]) -> list[Mapping[str, Any]]:
-    listed = {one["vmid"] for one in options["guests"]}
-    rows = located.guests(api).values() if options["running"] else ()
-    others = [Named(api, {}, row) for row in rows if int(row["vmid"]) not in listed and not is_on(row.get("template"))]
-    away = located.offline(api, [one.row for one in others])
-    live = [one for one in others if one.row not in away and one.running]
-    own = [one for one in live if not str(one.config.get("description", "")).startswith(COPY_NOTE)]
-    return [*options["guests"], *({"vmid": one.vmid} for one in own)]
+def _items(view: ClusterView, options: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    items = list(options["guests"])
+    listed = {str(one["vmid"]) for one in items}
+    for guest in view.guests.values() if options["running"] else ():
+        if guest.vmid in listed or guest.is_template or view.is_offline(guest.node):
+            continue
+        if view.read_status(guest).is_running:
+            is_copy = view.read_config(guest).settings.get("description", "").startswith(COPY_NOTE)
+            items += [] if is_copy else [{"vmid": int(guest.vmid)}]
+    return items
 
 
-def _recent(catalog: Catalog, guest: Named, max_age: str | None) -> Backup | None:
+def _recent(catalog: Catalog, guest: Guest, max_age: str | None) -> Backup | None:
     if max_age is None:
         return None
-    now = _configuration(guest)
-    backup = catalog.recent(guest.vmid, now, time.time() - units.read_age(max_age))
+    now = _configuration(catalog.view, guest)
+    backup = catalog.recent(int(guest.vmid), now, time.time() - units.read_age(max_age))
     return backup if backup and not gaps.missing(now, catalog.saved(backup)) else None
 
 
-def _obstacles(catalog: Catalog, guest: Named, options: Mapping[str, Any]) -> Iterator[Finding]:
-    storage, node = options["storage"], guest.row["node"]
+def _obstacles(catalog: Catalog, guest: Guest, options: Mapping[str, Any]) -> Iterator[Finding]:
+    storage, node = options["storage"], guest.node
     if not options["create"]:
-        yield guest.finding("", not_recent(catalog, guest.vmid, guest.title, options["max_age"]), "Back it up first")
+        yield Finding("", not_recent(catalog, int(guest.vmid), guest.title, options["max_age"]), "Back it up first")
         return
-    yield from guest.locked()
+    yield from check_lock(catalog.view, guest)
     if storage in catalog.stores and node not in catalog.nodes(storage):
-        yield guest.finding("", f"{guest.title} is on {node}, which cannot use the storage {storage}")
+        yield Finding("", f"{guest.title} is on {node}, which cannot use the storage {storage}")
 
 
 def not_recent(catalog: Catalog, vmid: int, title: str, max_age: str) -> str:

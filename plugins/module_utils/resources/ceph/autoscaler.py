@@ -14,7 +14,7 @@ from dataclasses import dataclass
 
 from ...core.findings import Finding, listed
 from ...core.resource import Item
-from ..relations.state import State
+from ..relations.cluster_state import State
 from .crush_rules import CrushRule
 from .pool_defaults import completed
 

@@ -15,6 +15,7 @@ from ...api.client import Client
 from ...ceph.connection import Ceph
 from ...core.findings import Finding
 from ...core.resource import Resource, Variant
+from ...view.cluster import ClusterView
 from ..run import ResourceModule
 
 REMOVE_STORAGES: dict[str, Any] = {
@@ -80,7 +81,7 @@ def other_keys(
 
 def name_taken(api: Any, change: Any, option: str, uses: Callable[[Mapping[str, Any], str], bool]) -> Iterator[Finding]:
     """Whether the storage to create has the name of one that is not on this pool or file system, as C(uses) tells."""
-    for one in api.get("/storage"):
-        if one["storage"] == change.key and not uses(one, change.key):
-            problem = f"a storage of type {one['type']} already has the name {change.key}"
-            yield change.finding(option, problem, "Set this to false, or rename that storage")
+    storage = ClusterView(api).get_storage(change.key)
+    if storage.is_known and not uses(storage.settings, change.key):
+        problem = f"a storage of type {storage.type} already has the name {change.key}"
+        yield change.finding(option, problem, "Set this to false, or rename that storage")

@@ -25,6 +25,7 @@ from ...core.kinds import BOOL, INT, SET
 from ...core.resource import Field, Item
 from ...core.wait import Deadline
 from ...node import ceph_keys
+from ...view.cluster import ClusterView
 from .common import REMOVE_STORAGES, CephResource, name_taken, other_keys, other_storages
 from .pool_defaults import completed, default_sizes
 from .pools import CephPool
@@ -108,7 +109,7 @@ class CephFs(CephResource):
         dump = api.command("fs dump") if filesystems else {"filesystems": []}
         default = self._default(dump)
         ranks = {one["mdsmap"]["fs_name"]: one["mdsmap"].get("max_mds", 1) for one in dump["filesystems"]}
-        storages = [one for one in api.get("/storage") if one["type"] == "cephfs" and not one.get("monhost")]
+        storages = [one.settings for one in ClusterView(api).list_ceph_storages("cephfs")]
         for one in filesystems:
             first, *more = one["data_pools"]
             found = [entry for entry in storages if entry.get("fs-name", default) == one["name"]]
@@ -219,9 +220,7 @@ class CephFs(CephResource):
         for pool in sorted(set(change.to_set.get("data_pools") or ()) - attached):
             api.tell("fs add_data_pool", fs_name=name, pool=pool)
         CephWait(api.ceph, ACTIVE_SECONDS).mds(name)
-        known = api.get("/storage") if change.to_set.get("add_storage") else []
-        present = any(one["storage"] == name and one["type"] == "cephfs" for one in known)
-        if change.to_set.get("add_storage") and not present:
+        if change.to_set.get("add_storage") and ClusterView(api).get_storage(name).type != "cephfs":
             content = "backup,iso,vztmpl"
             api.post("/storage", storage=name, type="cephfs", content=content, **{"fs-name": name})
 

@@ -31,7 +31,8 @@ from ...core.kinds import BOOL, INT, NUMBER, STR, Kind, properties
 from ...core.parsers import read_bytes, size_text
 from ...core.resource import Field, Item
 from ...node import ceph_keys
-from ..relations.state import State
+from ...view.cluster import ClusterView
+from ..relations.cluster_state import State
 from . import autoscaler
 from .common import REMOVE_STORAGES, CephResource, name_taken, other_keys, other_storages
 from .crush_rules import CrushRule
@@ -253,7 +254,7 @@ class CephPool(CephResource):
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         pools = {pool["pool_name"]: pool for pool in api.command("osd dump")["pools"]}
         rules = {rule["rule_id"]: rule["rule_name"] for rule in api.command("osd crush rule dump")}
-        storages = [one for one in api.get("/storage") if one["type"] == "rbd" and not one.get("monhost")]
+        storages = [one.settings for one in ClusterView(api).list_ceph_storages("rbd")]
         for name, parts in self._parts(pools).items():
             yield self._row(api, name, [pools[one] for one in parts], rules, storages)
 
@@ -539,9 +540,7 @@ class CephPool(CephResource):
     def _add_storage(api: Any, change: Any) -> None:
         """As $add_storage in Pool.pm."""
         name = change.key
-        if not change.to_set.get("add_storages") or any(
-            one["storage"] == name and one["type"] == "rbd" for one in api.get("/storage")
-        ):
+        if not change.to_set.get("add_storages") or ClusterView(api).get_storage(name).type == "rbd":
             return
         coded = "erasure-coding" in change.to_set or (change.present and "erasure_coding" in change.present.values)
         pools = {"pool": f"{name}-metadata", "data-pool": f"{name}-data"} if coded else {"pool": name}

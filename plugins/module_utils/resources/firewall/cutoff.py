@@ -15,6 +15,7 @@ from ...api.connection import Api
 from ...ceph import conf as ceph_conf
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding, listed
+from ...view.cluster import ClusterView
 from .. import attached
 from ..sdn.layout import Layout
 from ..sdn.staging import View
@@ -34,7 +35,7 @@ class Dependents:
 
     @cached_property
     def needs(self) -> list[Need]:
-        if not self.api.get("/cluster/resources", type="vm"):
+        if not ClusterView(self.api).guests:
             return []
         return list(traffic.needs(Features(sdn=self._sdn, ceph=self._ceph_networks())))
 
@@ -94,8 +95,7 @@ class Dependents:
 
     @cached_property
     def _ceph_storages(self) -> set[str]:
-        """Those of an external Ceph cluster name its monitors."""
-        return {row["storage"] for row in self.api.get("/storage") if row["type"] == "rbd" and not row.get("monhost")}
+        return {storage.name for storage in ClusterView(self.api).list_ceph_storages("rbd")}
 
     def _ceph_networks(self) -> list[str] | None:
         if not self._ceph_storages:

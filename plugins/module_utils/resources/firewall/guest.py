@@ -18,8 +18,9 @@ from ...core.errors import ProxmoxError
 from ...core.findings import Finding, missing
 from ...core.kinds import BOOL
 from ...core.resource import Field, Item, Reference, Resource, Variant
+from ...guests.guest import Guest as ListedGuest
+from ...view.cluster import ClusterView
 from ..cluster import Guest
-from ..guests import located
 from ..sdn.objects import Vnet
 from . import existing, guest_files, guest_lists, icmp, reorder, rules, shared_addresses
 from .guest_files import LISTS, Row
@@ -122,7 +123,7 @@ class GuestFirewall(WithLists):
     )
 
     def __init__(self) -> None:
-        self._guests: dict[str, Row] = {}
+        self._guests: dict[str, ListedGuest] = {}
         self._rows: dict[str, Row] = {}
         self._given: dict[str, Wanted] = {}
         # by the value of the option addresses
@@ -135,7 +136,8 @@ class GuestFirewall(WithLists):
 
     def named(self, api: Api, identities: Collection[str] | None) -> Iterable[Row]:
         """An empty firewall only counts as an item if it is to be configured."""
-        guests = located.guests(api, identities) if identities is None or identities else {}
+        listed_guests = ClusterView(api).guests if identities is None or identities else {}
+        guests = {vmid: guest for vmid, guest in listed_guests.items() if identities is None or vmid in identities}
         self._guests |= guests
         found = []
         for vmid, guest in guests.items():
@@ -254,18 +256,18 @@ class GuestFirewall(WithLists):
                 yield from self._without_effect(api, change)
 
     def _without_effect(self, api: Api, change: Change) -> Iterator[Finding]:
-        if located.offline(api, [self._guests[change.key]]):
+        if ClusterView(api).is_offline(self._guests[change.key].node):
             return
         interfaces = [
             str(text) for name, text in self._config(api, change.key).items() if re.fullmatch(r"net\d+", name)
         ]
         if interfaces and not any("firewall=1" in text.split(",") for text in interfaces):
-            problem = f"no effect, because no interface of {located.title(self._guests[change.key])} uses the firewall"
+            problem = f"no effect, because no interface of {self._guests[change.key].title} uses the firewall"
             general = "no effect, because no interface of the guest uses the firewall"
             yield change.finding("enable", problem, "Set firewall: true in its networks", warning=True, general=general)
 
     def _config(self, api: Api, vmid: str) -> Row:
-        config: Row = api.get(f"{located.path(self._guests[vmid])}/config")
+        config: Row = api.get(f"{self._guests[vmid].path}/config")
         return config
 
     def _present_rules(self, vmid: str) -> Sequence[Rule]:

@@ -17,6 +17,7 @@ from typing import Any
 from ...api.connection import Api
 from ...core.findings import Invalid
 from ...core.resource import Item
+from ...guests.guest import Guest
 from . import members
 from .guest_lists import Entry, by_name, read_alias
 from .objects import write_rules
@@ -28,12 +29,11 @@ _OPEN = {"enable": False, "ipfilter": False, "macfilter": False, "policy_in": "A
 _OPEN_IF_UNSET = ("enable", "ipfilter", "policy_out")
 
 
-def path(guest: Row) -> str:
-    """C(guest): its row of GET /cluster/resources."""
-    return f"/nodes/{{node}}/{guest['type']}/{guest['vmid']}/firewall"
+def path(guest: Guest) -> str:
+    return f"/nodes/{{node}}/{guest.kind.type}/{guest.vmid}/firewall"
 
 
-def read(api: Api, guest: Row) -> dict[str, Any]:
+def read(api: Api, guest: Guest) -> dict[str, Any]:
     """The options and lists by the names of the fields. C(answers) has the lists as Proxmox returned them."""
     base = path(guest)
     options = {name: value for name, value in api.get(f"{base}/options").items() if name != "digest"}

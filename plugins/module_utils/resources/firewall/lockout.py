@@ -23,6 +23,7 @@ from typing import Any
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
 from ...core.resource import Resource
+from ...view.cluster import ClusterView
 from .backends import check_separation
 from .cutoff import Dependents
 from .members import usable
@@ -102,17 +103,14 @@ def read(api: Any, on: bool, policy: str) -> Firewall:
 
 def _nodes(api: Any) -> Iterable[Node]:
     """Only those that are online."""
-    for row in api.get("/cluster/status"):
-        if row.get("type") != "node" or not row.get("online", 1):
-            continue
-        name, address = str(row["name"]), row.get("ip")
+    for name, address in ClusterView(api).addresses.items():
         with contextlib.suppress(ApiError, ConnectionLost):
             interfaces = api.get(f"/nodes/{name}/network")
             options = api.get(f"/nodes/{name}/firewall/options")
             rules = rules_of(api.get(f"/nodes/{name}/firewall/rules"))
             networks = {str(one[key]): one["iface"] for one in interfaces for key in ("cidr", "cidr6") if one.get(key)}
             is_on, nftables = bool(int(options.get("enable", 1))), bool(int(options.get("nftables", 0)))
-            yield Node(name, address, around(address, networks), rules, is_on, networks, nftables)
+            yield Node(name, address or None, around(address or None, networks), rules, is_on, networks, nftables)
 
 
 def around(address: Any, networks: Iterable[str]) -> list[str]:

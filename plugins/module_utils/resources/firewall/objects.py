@@ -22,7 +22,7 @@ from ...core.findings import Finding, expected, listed
 from ...core.kinds import STR, Kind
 from ...core.parsers import read_address
 from ...core.resource import Field, Item, Reference, Resource, Variant
-from .. import cluster
+from ...view.cluster import ClusterView
 from ..member_lists import WHOLE_NOTE, MemberList
 from ..sdn.objects import Vnet
 from . import existing, icmp, members, reorder, rules
@@ -96,15 +96,16 @@ def uses(api: Any) -> dict[tuple[type[Resource], str], list[str]]:
     for row in IpSet().rows(api):
         for one in IpSet().references(row):
             found.setdefault((one.resource, one.name), []).append(f"IP set {row['name']}")
-    for row in api.get("/nodes"):
+    view = ClusterView(api)
+    for node in view.nodes:
         try:
-            note(f"/nodes/{row['node']}/firewall/rules", f"node {row['node']}")
+            note(f"/nodes/{node}/firewall/rules", f"node {node}")
         except (ApiError, ConnectionLost):
             # it is offline
             continue
-    for guest, path in cluster.guests(api):
-        for place, kind, name in _of_guest(api, f"{path}/firewall"):
-            found.setdefault((kind, name), []).append(f"{place} of {guest}")
+    for guest in view.guests.values():
+        for place, kind, name in _of_guest(api, f"{guest.path}/firewall"):
+            found.setdefault((kind, name), []).append(f"{place} of {guest.kind.noun} {guest.vmid}")
     return found
 
 

@@ -15,14 +15,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ...api import guest_locks
 from ...core.changes import outcome
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
 from ...core.grouping import some
 from ...core.kinds import BOOL, INT, SET, STR, properties, read_bool
 from ...core.resource import Field, Item, Resource, Settings
-from ..cluster import KINDS
+from ...view.cluster import ClusterView
 from . import lockout
 from .lockout import CLUSTER, FirewallResource
 from .reachability import Firewall
@@ -112,15 +111,13 @@ class FirewallOptions(FirewallResource, Settings):
     @staticmethod
     def _nftables(api: Any) -> Iterable[tuple[str, str]]:
         """proxmox-ve-config/src/firewall/cluster.rs: proxmox-firewall takes no time for C(enable), only 0 and 1."""
-        for row in api.get("/cluster/status"):
-            if row.get("type") == "node" and row.get("online", 1):
-                name = row["name"]
-                with contextlib.suppress(ApiError, ConnectionLost):
-                    if int(api.get(f"/nodes/{name}/firewall/options").get("nftables") or 0):
-                        yield (
-                            f"not possible with nftables, which node {name} uses",
-                            "Set trial: false in pve_firewall_options, and make sure that you can reach the console",
-                        )
+        for name in ClusterView(api).addresses:
+            with contextlib.suppress(ApiError, ConnectionLost):
+                if int(api.get(f"/nodes/{name}/firewall/options").get("nftables") or 0):
+                    yield (
+                        f"not possible with nftables, which node {name} uses",
+                        "Set trial: false in pve_firewall_options, and make sure that you can reach the console",
+                    )
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         touched = {"enable", "trial"} & {*change.to_set, *change.to_unset}
@@ -218,10 +215,7 @@ class FirewallNodeOptions(FirewallResource, Settings):
         before, after = outcome(self, changes[0])
         if bool(before.get("nftables")) == bool(after.get("nftables")):
             return
-        running = []
-        for kind, noun in KINDS.items():
-            for row in guest_locks.listed_as_running(api.client, api.client.node, kind):
-                running.append(f"{noun} {row['vmid']}")
+        running = [f"{guest.kind.noun} {guest.vmid}" for guest in ClusterView(api).list_running_on(api.client.node)]
         if running:
             problem = f"the firewalls of {some(sorted(running))} only work with the other backend after a restart"
             yield changes[0].finding("nftables", problem, "Shut these guests down and start them again", warning=True)

@@ -6,96 +6,43 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
-from functools import cached_property
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ...api import guest_locks
-from ...api.connection import Api, failure_reason
+from ...api.connection import failure_reason
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, missing
 from ...core.history import recording
-from ...guests.config import Section
-from ...guests.startup import Startup
-from . import located
+from ...guests.guest import Guest
+from ...view.cluster import ClusterView
 
 
-@dataclass(frozen=True)
-class Named:
-    """An item of the option C(guests), and the guest that it names: its row of GET /cluster/resources."""
-
-    api: Api
-    item: Mapping[str, Any]
-    row: Mapping[str, Any]
-
-    @property
-    def vmid(self) -> int:
-        return int(self.row["vmid"])
-
-    @property
-    def path(self) -> str:
-        return located.path(self.row)
-
-    @property
-    def title(self) -> str:
-        return located.title(self.row)
-
-    @cached_property
-    def status(self) -> Mapping[str, Any]:
-        return dict(self.api.get(f"{self.path}/status/current"))
-
-    @cached_property
-    def config(self) -> Mapping[str, Any]:
-        return dict(self.api.get(f"{self.path}/config"))
-
-    @cached_property
-    def devices(self) -> Section:
-        return Section.from_answer(self.config)
-
-    @property
-    def startup(self) -> Startup:
-        return Startup.read(self.config.get("startup"))
-
-    @property
-    def running(self) -> bool:
-        return guest_locks.runs(self.status)
-
-    @property
-    def managed(self) -> bool:
-        """Whether the HA manager decides where it runs."""
-        return bool((self.status.get("ha") or {}).get("managed"))
-
-    def finding(self, option: str, problem: str, hint: str = "", **more: Any) -> Finding:
-        return Finding(option, problem, hint, **more).inside(f"guests[{self.vmid}]")
-
-    def locked(self) -> Iterator[Finding]:
-        if lock := self.status.get("lock"):
-            hint = f"Wait until its task has ended. If none is running, remove the lock with '{self._tool} unlock {self.vmid}'"
-            yield self.finding("", f"{self.title} is locked ({lock})", hint)
-
-    @property
-    def _tool(self) -> str:
-        return "pct" if self.row["type"] == "lxc" else "qm"
-
-
-def named(api: Api, items: Sequence[Mapping[str, Any]]) -> tuple[list[Named], list[Finding]]:
-    """The guests that can be asked, and what is wrong with the other items."""
+def find_named(
+    view: ClusterView, items: Sequence[Mapping[str, Any]]
+) -> tuple[list[tuple[Guest, Mapping[str, Any]]], list[Finding]]:
+    """Return the guests of the option C(guests) that can be asked, each with its item, and what is wrong with the others."""
     wanted = [str(item["vmid"]) for item in items]
-    known = located.guests(api)
-    away = located.offline(api, [row for vmid, row in known.items() if vmid in wanted])
     found, findings = [], []
     for number, (vmid, item) in enumerate(zip(wanted, items, strict=True)):
-        where, row = f"guests[{vmid}]", known.get(vmid)
+        where, guest = f"guests[{vmid}]", view.guests.get(vmid)
         if vmid in wanted[:number]:
             findings.append(Finding(where, "listed twice"))
-        elif row is None:
-            findings.append(Finding(where, missing("guest", vmid, known), pending=True))
-        elif row in away:
-            findings.append(Finding(where, f"{located.title(row)} is on the node {row['node']}, which is offline"))
+        elif guest is None:
+            findings.append(Finding(where, missing("guest", vmid, view.guests), pending=True))
+        elif view.is_offline(guest.node):
+            findings.append(Finding(where, f"{guest.title} is on the node {guest.node}, which is offline"))
         else:
-            found.append(Named(api, item, row))
+            found.append((guest, item))
     return found, findings
+
+
+def about(guest: Guest, findings: Iterable[Finding]) -> list[Finding]:
+    return [finding.inside(f"guests[{guest.vmid}]") for finding in findings]
+
+
+def check_lock(view: ClusterView, guest: Guest) -> Iterator[Finding]:
+    if lock := view.read_status(guest).lock:
+        yield Finding("", f"{guest.title} is locked ({lock})", guest.advise_on_lock())
 
 
 def each(work: Sequence[Any], do: Callable[[Any], None]) -> None:

@@ -19,15 +19,18 @@ from typing import Any, ClassVar
 from ...core.findings import Finding
 from ...core.kinds import read_bool
 from ...core.resource import Item, Reference, Resource, Variant
+from ...guests.guest import Guest as GuestOnNode
 from ...guests.options import parse_options
-from .. import many_at_once, postponing, recovery_holds
+from ...view.cluster import ClusterView
+from ...view.guests import describe_offline_guests
+from .. import many_at_once, recovery_holds
 from ..cluster import Node
 from ..mappings import HardwareMapping
+from ..postponed_guests import postpone_guests
 from ..relations import guest_vlans
 from ..sdn.objects import Vnet
 from ..storage import Storage
 from .checks.items import advise_on_item, check_item
-from .checks.settings import advise_on_lock
 from .image_files.snippets import GuestSnippet
 from .images import GuestImage
 from .options.consent import explain_stale_consent
@@ -155,7 +158,7 @@ class ManagedGuest(GuestDefinition):
         return {Node, Storage, GuestImage, GuestSnippet, Vnet, HardwareMapping}
 
     def names(self, api: Any) -> set[str]:
-        return {str(row["vmid"]) for row in existing.list_guest_rows(api, self.kind)}
+        return {vmid for vmid, guest in ClusterView(api).guests.items() if guest.kind is self.kind}
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         return self.named(api, None if identity is None else [identity])
@@ -164,7 +167,8 @@ class ManagedGuest(GuestDefinition):
         return list(existing.read_guests(api, self, identities))
 
     def unreadable(self, api: Any) -> Iterable[str]:
-        return existing.describe_offline_guests(api, existing.list_guest_rows(api, self.kind))
+        view = ClusterView(api)
+        return describe_offline_guests(view, [guest for guest in view.guests.values() if guest.kind is self.kind])
 
     def unknown(self, row: Mapping[str, Any], variant: Variant) -> Iterable[tuple[str, str]]:
         return [("", name) for name in omissions.list_unknown_settings(row)]
@@ -196,7 +200,7 @@ class ManagedGuest(GuestDefinition):
         return {str(item["clone"])} if item.get("clone") else set()
 
     def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
-        return postponing.guests(self, api, items) | recovery_holds.guests(api, items)
+        return postpone_guests(self, api, items) | recovery_holds.guests(api, items)
 
     def gone(self, values: Item) -> bool:
         return values.get("state") == "absent"
@@ -234,7 +238,7 @@ class ManagedGuest(GuestDefinition):
 
     def explain(self, item: Item, reason: str) -> str | None:
         if "is locked" in reason:
-            return f"{advise_on_lock(self.kind, item['vmid'])}."
+            return f"{GuestOnNode(str(item['vmid']), self.kind, '').advise_on_lock()}."
         if "Linked clone feature" in reason:
             return "Set full: true. The storage of its source cannot make this linked clone."
         if "already at specified size" in reason:

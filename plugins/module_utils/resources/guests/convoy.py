@@ -6,17 +6,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
-from functools import cached_property, partial
+import contextlib
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
 from ipaddress import ip_address, ip_network
 from typing import Any, Protocol, TypeVar
 
-from ...api.connection import Api, failure_reason
+from ...api.connection import failure_reason
+from ...control.start_order import Start, start_in_order
 from ...core import progress, workers
 from ...core.errors import ApiError
 from ...core.history import recording
-from ...core.kinds import read_bool, split_list
-from .actions import Named
+from ...core.kinds import split_list
+from ...guests.guest import Guest
+from ...guests.values import get_number, get_text
+from ...view.cluster import ClusterView
 
 ARGUMENTS: dict[str, Any] = {"workers": {"type": "int"}, "pairs": {"type": "list", "elements": "raw"}}
 
@@ -25,7 +29,7 @@ class Step(Protocol):
     """C(target): None for a guest that stays on its node. Not C(live): the guest is stopped or started."""
 
     @property
-    def guest(self) -> Named: ...
+    def guest(self) -> Guest: ...
 
     @property
     def target(self) -> str | None: ...
@@ -37,109 +41,108 @@ class Step(Protocol):
 
 
 _Step = TypeVar("_Step", bound=Step)
+_Result = TypeVar("_Result")
 
 
 class Convoy:
-    """C(options): those of a module with C(ARGUMENTS)."""
+    """C(options): those of a module with C(ARGUMENTS). Each C(view) is the one with which the steps were planned."""
 
-    def __init__(self, api: Api, options: Mapping[str, Any]) -> None:
-        self._api = api
+    def __init__(self, options: Mapping[str, Any]) -> None:
         self._workers = workers.given(options.get("workers"))
         self._pairs = options.get("pairs")
 
-    def each(self, steps: Sequence[_Step], do: Callable[[_Step], None]) -> None:
+    def each(self, view: ClusterView, steps: Sequence[_Step], do: Callable[[_Step], object]) -> None:
         """An error names every guest that has failed or was left, and has the finished ones as C(changes)."""
-        by_vmid = {str(step.guest.vmid): step for step in steps}
         jobs = []
         for place, step in enumerate(steps):
-            claims, after = {workers.ALL: 1}, []
-            if len(steps) > 1 and self._workers != 1:
-                claims = self._claims(step)
-                after = [str(other.guest.vmid) for other in steps[:place] if _follows(step, other)]
-            jobs.append(workers.Job(str(step.guest.vmid), partial(_recorded, do, step), claims, after))
+            after = [other.guest.vmid for other in steps[:place] if self._workers != 1 and _follows(view, step, other)]
+            jobs.append(
+                workers.Job(step.guest.vmid, partial(_recorded, do, step), self._claims(view, step, steps), after)
+            )
         with progress.reporting("guests") as report:
-            outcome = workers.run(jobs, report)
-        for vmid, error in outcome.failed.items():
-            error.message = f"{by_vmid[vmid].guest.title}: {failure_reason(error) or error.message}"
-            error.fields.update(changed=bool(outcome.done), changes=[by_vmid[one].summary() for one in outcome.done])
-        if outcome.failed:
-            raise outcome.error()
+            _raise_failures(steps, workers.run(jobs, report))
 
-    def _claims(self, step: Step) -> dict[str, int]:
-        guest, node = step.guest, step.guest.row["node"]
+    def start(self, view: ClusterView, steps: Sequence[_Step], do: Callable[[_Step], bool]) -> None:
+        """The same for steps that start their guest, as at a boot. C(do) returns whether the guest was off."""
+        starts = []
+        for step in steps:
+            claims = self._claims(view, step, steps) if step.target or self._workers else None
+            starts.append(
+                Start(step.guest, view.read_config(step.guest).startup, partial(_recorded, do, step), (), claims)
+            )
+        failures = start_in_order(view.api, starts).failures
+        done = [step.guest.vmid for step in steps if step.guest.vmid not in failures]
+        _raise_failures(steps, workers.Outcome(done, failures, []))
+
+    def _claims(self, view: ClusterView, step: Step, steps: Sequence[Step]) -> dict[str, int]:
+        if len(steps) == 1 or self._workers == 1:
+            return {workers.ALL: 1}
+        guest = step.guest
         claims = {} if step.live else dict.fromkeys(self._pairs_of(guest), 1)
         if not step.target:
-            return claims | {f"power {node}": self._workers or workers.PER_NODE}
-        if self._migrations == 1:
+            return claims | {f"power {guest.node}": self._workers or workers.PER_NODE}
+        if (most := self._workers or _count_migrations(view)) == 1:
             return claims | {"migration": 1}
-        claims |= {f"node {name}": self._migrations for name in (node, step.target)}
-        return claims | dict.fromkeys([*self._rules_of(guest), *self._volume_groups_of(guest)], 1)
+        claims |= {f"node {name}": most for name in (guest.node, step.target)}
+        return claims | dict.fromkeys([*_rules_of(view, guest), *_volume_groups_of(view, guest)], 1)
 
-    def _pairs_of(self, guest: Named) -> list[str]:
+    def _pairs_of(self, guest: Guest) -> list[str]:
         """Without the option, any two guests may stand in for each other."""
         if self._pairs is None:
             return ["interruption"]
-        names = {str(guest.vmid), str(guest.row.get("name"))}
-        return [f"pair {pair}" for pair in self._pairs if not names.isdisjoint(split_list(pair))]
-
-    def _rules_of(self, guest: Named) -> list[str]:
-        """The HA manager moves the guests of a rule together, or counts one that moves on both of its nodes."""
-        sids = {f"vm:{guest.vmid}", f"ct:{guest.vmid}"}
-        rules = self._affinities if guest.managed else ()
-        return [f"rule {rule['rule']}" for rule in rules if not sids.isdisjoint(split_list(rule["resources"]))]
-
-    def _volume_groups_of(self, guest: Named) -> list[str]:
-        """LVM may hold the lock of a storage for long while it frees a volume, and another migration would leave its own."""
-        disks = (guest.devices.disks_with_memory_state | guest.devices.unused_disks).values()
-        return [f"storage {one.storage} on {guest.row['node']}" for one in disks if one.storage in self._local_lvm]
-
-    @cached_property
-    def _local_lvm(self) -> set[str]:
-        local = [row for row in self._api.get("/storage") if not read_bool(row.get("shared", 0))]
-        return {row["storage"] for row in local if "vgname" in row}
-
-    @cached_property
-    def _affinities(self) -> list[Mapping[str, str]]:
-        return [rule for rule in self._if_readable("/cluster/ha/rules") or () if rule["type"] == "resource-affinity"]
-
-    @cached_property
-    def _migrations(self) -> int:
-        """The most at once on each node."""
-        if self._workers:
-            return self._workers
-        options = self._if_readable("/cluster/options") or {}
-        if options.get("max_workers"):
-            return int(options["max_workers"])
-        network = (options.get("migration") or {}).get("network")
-        return workers.PER_NODE if network and self._spares_corosync(network) else 1
-
-    def _spares_corosync(self, network: str) -> bool:
-        nodes = self._if_readable("/cluster/config/nodes") or ()
-        links = [address for node in nodes for key, address in node.items() if key.startswith("ring")]
-        try:
-            return bool(links) and not any(ip_address(link) in ip_network(network, strict=False) for link in links)
-        except ValueError:
-            # a link with a host name may be in any network
-            return False
-
-    def _if_readable(self, path: str) -> Any:
-        """A token may lack Sys.Audit, and Proxmox VE 8 has no HA rules."""
-        try:
-            return self._api.get(path)
-        except ApiError:
-            return None
+        return [f"pair {pair}" for pair in self._pairs if {guest.vmid, guest.name}.intersection(split_list(pair))]
 
 
-def _recorded(do: Callable[[_Step], None], step: _Step) -> None:
+def _raise_failures(steps: Sequence[Step], outcome: workers.Outcome) -> None:
+    by_vmid = {step.guest.vmid: step for step in steps}
+    for vmid, error in outcome.failed.items():
+        error.message = f"{by_vmid[vmid].guest.title}: {failure_reason(error) or error.message}"
+        error.fields.update(changed=bool(outcome.done), changes=[by_vmid[one].summary() for one in outcome.done])
+    if outcome.failed:
+        raise outcome.error()
+
+
+def _rules_of(view: ClusterView, guest: Guest) -> list[str]:
+    """The HA manager moves the guests of a rule together, or counts one that moves on both of its nodes."""
+    # a token may lack Sys.Audit
+    with contextlib.suppress(ApiError):
+        if view.read_status(guest).is_managed:
+            return [rule.title for rule in view.ha_rules if guest.sid in rule.guests and not rule.nodes]
+    return []
+
+
+def _volume_groups_of(view: ClusterView, guest: Guest) -> Iterator[str]:
+    """LVM may hold the lock of a storage for long while it frees a volume, and another migration would leave its own."""
+    config = view.read_config(guest)
+    for disk in (config.disks_with_memory_state | config.unused_disks).values():
+        storage = view.get_storage(disk.storage)
+        if storage.is_local and "vgname" in storage.settings:
+            yield f"storage {storage.name} on {guest.node}"
+
+
+def _count_migrations(view: ClusterView) -> int:
+    """Return the most at once on each node. More than one needs a network that corosync does not use."""
+    # a token may lack Sys.Audit, and a link with a host name may be in any network
+    with contextlib.suppress(ApiError, ValueError):
+        if limit := get_number(view.options, "max_workers"):
+            return limit
+        network = ip_network(get_text(view.read_option("migration"), "network"), strict=False)
+        links = view.list_link_addresses()
+        if links and not any(ip_address(link) in network for link in links):
+            return workers.PER_NODE
+    return 1
+
+
+def _recorded(do: Callable[[_Step], _Result], step: _Step) -> _Result:
     with recording.making_entry(step.summary()):
-        do(step)
+        return do(step)
 
 
-def _follows(step: Step, earlier: Step) -> bool:
-    if earlier.target and step.target == earlier.guest.row["node"]:
+def _follows(view: ClusterView, step: Step, earlier: Step) -> bool:
+    if earlier.target and step.target == earlier.guest.node:
         # it may need the memory that the earlier one frees
         return True
     if step.live or earlier.live:
         return False
-    startup = earlier.guest.startup
-    return bool(startup.up) or startup.order != step.guest.startup.order
+    startup = view.read_config(earlier.guest).startup
+    return bool(startup.up) or startup.order != view.read_config(step.guest).startup.order

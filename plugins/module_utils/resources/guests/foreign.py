@@ -22,12 +22,6 @@ SOURCE = properties("source", dict.fromkeys(("volume", "storage", "bridge", "wor
 _WITH_LSI_DRIVER = ("w2k", "wxp")
 
 
-def described(api: Any, node: str, volume: str) -> Item:
-    storage, _colon, name = volume.partition(":")
-    found: Item = api.get(f"/nodes/{node}/storage/{storage}/import-metadata", volume=name)
-    return found
-
-
 def devices(
     found: Item, source: Mapping[str, Any], wanted: Mapping[str, Any]
 ) -> tuple[dict[str, Item], dict[str, Item]]:

@@ -16,9 +16,10 @@ from typing import Any, ClassVar
 
 from ...core.errors import ApiError
 from ...core.findings import Finding, listed, missing
-from ...core.kinds import BOOL, DIRECTORIES, SET, read_bool, split_list
+from ...core.kinds import BOOL, DIRECTORIES, SET
 from ...core.resource import Field, Item, Reference, Resource, Variant
-from ...guests.storages import INACTIVE_HINT, is_inactive
+from ...guests.storages import INACTIVE_HINT
+from ...view.cluster import ClusterView
 from .. import guest_references, many_at_once
 from ..cluster import Node
 from ..storage import Storage
@@ -53,30 +54,24 @@ class Storages:
     """The storages of the cluster, and which nodes can use them now. C(inactive): pairs of node and storage to leave out."""
 
     def __init__(self, api: Any, inactive: Collection[tuple[str, str]] = ()) -> None:
-        self.inactive = inactive
-        self.rows = {str(row["storage"]): row for row in api.get("/storage")}
-        # a node that has just started is unknown for some seconds
-        self.online = {str(row["node"]): row["status"] != "offline" for row in api.get("/nodes")}
+        self.inactive, self.view = inactive, ClusterView(api)
+        self.rows = self.view.storages
 
     def accepts(self, storage: str, kind: str | None) -> bool:
-        row = self.rows[storage]
-        return bool(row.get("path")) and kind in split_list(row.get("content", ""))
+        return "path" in self.rows[storage].settings and kind in self.rows[storage].content
 
     def shared(self, storage: str) -> bool:
-        return read_bool(self.rows[storage].get("shared", 0))
+        return self.rows[storage].is_shared
 
     def nodes(self, storage: str) -> list[str]:
         """Of a shared storage, one is enough."""
-        row = self.rows[storage]
-        if read_bool(row.get("disable", 0)):
-            return []
-        allowed = split_list(row.get("nodes") or list(self.online))
-        found = sorted(node for node in allowed if self.online.get(node) and (node, storage) not in self.inactive)
+        enabled = filter(self.rows[storage].is_enabled_on, self.view.online_nodes)
+        found = [node for node in enabled if (node, storage) not in self.inactive]
         return found[:1] if self.shared(storage) else found
 
     def path(self, storage: str, kind: str, name: str) -> str:
         """Return where the nodes have a file."""
-        row = self.rows[storage]
+        row = self.rows[storage].settings
         folders = {**_FOLDERS, **(DIRECTORIES.read(row.get("content-dirs") or {}) or {})}
         return f"{row['path']}/{folders.get(kind, kind).strip('/')}/{name}"
 
@@ -258,7 +253,7 @@ class GuestImage(Resource):
             try:
                 found[node] = _files(api, node, storage, kind)
             except ApiError:
-                if not is_inactive(api, node, storage):
+                if not storages.view.reports_inactive(node, storage):
                     raise
                 self._inactive.add((node, storage))
                 if not storages.nodes(storage):
@@ -280,7 +275,7 @@ class GuestImage(Resource):
             storage, values = item.key.split(" ")[0], dict(item.values)
             given = values.pop("nodes", None)
             if storage in storages.rows and not storages.shared(storage):
-                away = {node for node, online in storages.online.items() if not online}
+                away = set(filter(storages.view.is_offline, storages.view.nodes))
                 values["nodes"] = sorted(set(given) - away) if given else storages.nodes(storage)
             result.append(replace(item, values=values))
         return result

@@ -18,11 +18,10 @@ from ...core.findings import Finding, listed
 from ...core.kinds import read_bool
 from ...guests import storage_types
 from ...guests.config import Section
-from ...guests.content_types import of_guests, takes
+from ...guests.guest import VM, Guest
 from ...guests.volume_id import VolumeId
-from ...guests.volume_users import list_linked_clones
-from .actions import Named
-from .reading.cluster import read_cluster
+from ...view.cluster import ClusterView
+from ...view.volume_users import list_linked_clones
 
 
 @dataclass
@@ -38,11 +37,12 @@ class LocalVolume:
 
 @dataclass(frozen=True)
 class Transfer:
-    """C(storages): the rows of C(/storage) by name. C(has_job): whether the guest is replicated to the target."""
+    """C(storage): where the volumes go, if not to storages of the same names."""
 
-    guest: Named
-    storages: Mapping[str, Mapping[str, Any]]
-    has_job: bool
+    view: ClusterView
+    guest: Guest
+    target: str
+    storage: str | None
 
     def of_vm(self, disks: Sequence[Mapping[str, Any]]) -> Iterator[Finding]:
         """C(disks): C(local_disks) of the preconditions."""
@@ -51,54 +51,52 @@ class Transfer:
             text, name = str(disk["volid"]), str(disk.get("drivename") or "a disk")
             if read_bool(disk.get("cdrom", 0)) and "cloudinit" not in text:
                 hint = "Eject it, or put it on a shared storage"
-                yield self.guest.finding("", f"{name} has the local image {text}", hint)
+                yield Finding("", f"{name} has the local image {text}", hint)
             elif text.startswith("/"):
                 hint = "Add shared: true to the disk if the target has the same device"
-                yield self.guest.finding("", f"{name} is the device {text} of {self.guest.row['node']}", hint)
+                yield Finding("", f"{name} is the device {text} of {self.guest.node}", hint)
             elif volume := VolumeId.parse(text):
                 volumes.append(_of_disk(volume, disk))
         yield from self._obstacles(volumes)
 
     def of_container(self) -> Iterator[Finding]:
-        guest = self.guest
-        volumes = {one.id: one for one in self._mounted(guest.config)}
+        view, guest = self.view, self.guest
+        volumes = {one.id: one for one in self._mounted(view.read_config(guest))}
         if not volumes:
             return
-        names = {row["name"] for row in guest.api.get(f"{guest.path}/snapshot")}
-        for name in sorted(names - {"current"}):
-            for one in self._mounted(guest.api.get(f"{guest.path}/config", snapshot=name)):
+        for name in view.list_snapshots(guest):
+            for one in self._mounted(view.read_config(guest, snapshot=name)):
                 volumes.setdefault(one.id, one).snapshots.append(name)
         yield from self._obstacles(list(volumes.values()))
 
-    def _mounted(self, settings: Mapping[str, Any]) -> Iterator[LocalVolume]:
-        for slot, mount in sorted(Section.from_answer(settings).disks_with_unused.items()):
+    def _mounted(self, config: Section) -> Iterator[LocalVolume]:
+        for slot, mount in sorted(config.disks_with_unused.items()):
             volume = VolumeId.parse(mount.location)
-            if volume and volume.storage in self.storages and not read_bool(self._row(volume.storage).get("shared", 0)):
+            if volume and self.view.get_storage(volume.storage).is_local:
                 yield LocalVolume(slot, volume, replicate=mount.replicate)
 
     def _obstacles(self, volumes: Sequence[LocalVolume]) -> Iterator[Finding]:
         guest = self.guest
-        storage, content = guest.item["storage"], of_guests(guest.row["type"])
-        if volumes and storage in self.storages and not takes(self._row(storage).get("content"), content):
-            yield guest.finding("storage", f"{storage} does not have the content type {content}")
+        if volumes and self.storage and not self.view.get_storage(self.storage).takes(guest.kind):
+            yield Finding("storage", f"{self.storage} does not have the content type {guest.kind.content}")
             return
         yield from filter(None, map(self._obstacle, volumes))
         # a container only fails when it frees its old volumes, which replication keeps
-        needed = [one.id.text for one in volumes if self._is_vm or not self._is_replicated(one)]
-        if clones := list_linked_clones(read_cluster(guest.api), guest.row["node"], needed):
-            problem = f"linked clones on {guest.row['node']} use the volumes of {guest.title}: {listed(clones)}"
-            yield guest.finding("", problem, "Make a full clone on the other node instead")
+        needed = [one.id.text for one in volumes if self.guest.kind is VM or not self._is_replicated(one)]
+        if clones := list_linked_clones(self.view, guest.node, needed):
+            problem = f"linked clones on {guest.node} use the volumes of {guest.title}: {listed(clones)}"
+            yield Finding("", problem, "Make a full clone on the other node instead")
 
     def _obstacle(self, volume: LocalVolume) -> Finding | None:
         if volume.id.template:
             problem = f"{volume.name} is a linked clone on the local storage {volume.id.storage}"
-            return self.guest.finding("", problem, "Back it up, and restore it on another node")
-        if volume.id.owner != str(self.guest.vmid) and "-cloudinit" not in volume.id.text:
+            return Finding("", problem, "Back it up, and restore it on another node")
+        if volume.id.owner != self.guest.vmid and "-cloudinit" not in volume.id.text:
             problem = f"{volume.name} is a local volume of guest {volume.id.owner}"
-            return self.guest.finding("", problem, "Detach it first")
+            return Finding("", problem, "Detach it first")
         if self._is_replicated(volume):
             return None
-        live = self._is_vm and self.guest.running
+        live = self.guest.kind is VM and self.view.read_status(self.guest).is_running
         if live and volume.snapshots:
             names, hint = listed(volume.snapshots), "Remove the snapshots"
             if self._is_sent(volume, snapshots=True):
@@ -106,7 +104,7 @@ class Transfer:
             problem = (
                 f"{volume.name} is on local storage and has snapshots ({names}), which live migration does not copy"
             )
-            return self.guest.finding("", problem, hint)
+            return Finding("", problem, hint)
         if live and volume.mirrored:
             return None
         return self._offline_obstacle(volume)
@@ -119,32 +117,29 @@ class Transfer:
             route = f"on {self._title(volume.id.storage)}"
         if self._is_sent(volume, snapshots=False):
             problem = f"{volume.name} has snapshots ({listed(volume.snapshots)}), which Proxmox cannot migrate {route}"
-            return self.guest.finding("", problem, "Remove the snapshots")
+            return Finding("", problem, "Remove the snapshots")
         hint = "Move the volume with move_volumes"
         if volume.mirrored and not (volume.snapshots or volume.id.is_base):
             hint += ", or migrate the VM while it runs"
-        option = "storage" if self.guest.item["storage"] else ""
-        return self.guest.finding(option, f"Proxmox cannot migrate {volume.name} ({volume.id.format}) {route}", hint)
+        option = "storage" if self.storage else ""
+        return Finding(option, f"Proxmox cannot migrate {volume.name} ({volume.id.format}) {route}", hint)
 
     def _is_sent(self, volume: LocalVolume, *, snapshots: bool) -> bool:
         source, target = self._row(volume.id.storage), self._row(self._target(volume))
         return storage_types.migrates(volume.id.format, source, target, snapshots=snapshots)
 
     def _is_replicated(self, volume: LocalVolume) -> bool:
-        return self.has_job and volume.replicate and not storage_types.breaks_replication(self._row(volume.id.storage))
-
-    @property
-    def _is_vm(self) -> bool:
-        return bool(self.guest.row["type"] == "qemu")
+        has_job = self.target in self.view.list_job_targets(self.guest.vmid)
+        return has_job and volume.replicate and not storage_types.breaks_replication(self._row(volume.id.storage))
 
     def _target(self, volume: LocalVolume) -> str:
-        return str(self.guest.item["storage"] or volume.id.storage)
+        return self.storage or volume.id.storage
 
     def _row(self, storage: str) -> Mapping[str, Any]:
-        return self.storages.get(storage, {})
+        return self.view.get_storage(storage).settings
 
     def _title(self, storage: str) -> str:
-        return f"{storage} ({self._row(storage)['type']})"
+        return self.view.get_storage(storage).title
 
 
 def _of_disk(volume: VolumeId, disk: Mapping[str, Any]) -> LocalVolume:

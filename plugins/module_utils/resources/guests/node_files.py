@@ -7,12 +7,12 @@
 from __future__ import annotations
 
 import shlex
-from functools import cached_property
 
 from ...api.connection import Api
 from ...core.errors import CliError, InputError, ProxmoxError
 from ...node.commands import Command
 from ...node.machine import Machine
+from ...view.cluster import ClusterView
 
 NEEDS_NODE = "the API has no access to this file. Run the task as root on a node, without api_host"
 # Arguments: the file, and a mode to add or nothing. An existing file keeps its owner and mode.
@@ -34,6 +34,7 @@ class NodeFiles:
     def __init__(self, api: Api) -> None:
         self._api = api
         self._machine = Machine()
+        self._view = ClusterView(api)
 
     def read(self, node: str, path: str) -> str:
         return self._run(node, 'cat "$1"', path)
@@ -63,10 +64,6 @@ class NodeFiles:
         """Run a program, and return its output."""
         return self._execute(node, list(words), " ".join(words[:2]), "", self._api.patience)
 
-    @cached_property
-    def _addresses(self) -> dict[str, str]:
-        return {row["name"]: row["ip"] for row in self._api.get("/cluster/status") if row.get("ip")}
-
     def _run(self, node: str, script: str, path: str, *arguments: str, text: str = "", seconds: float = 60) -> str:
         if self._api.host:
             raise InputError(f"{path}: {NEEDS_NODE}.")
@@ -78,7 +75,7 @@ class NodeFiles:
             options = ["BatchMode=yes", "ConnectTimeout=10", f"HostKeyAlias={node}"]
             if self._machine.lstat(keys := f"/etc/pve/nodes/{node}/ssh_known_hosts"):
                 options += [f"UserKnownHostsFile={keys}", "GlobalKnownHostsFile=none"]
-            peer = self._addresses.get(node, node)
+            peer = self._view.addresses.get(node) or node
             words = ["ssh", *(f"-o{one}" for one in options), "-l", "root", "--", peer, shlex.join(words)]
         try:
             return self._machine.cli.run(Command(tuple(words)), secret=text, timeout=seconds).stdout

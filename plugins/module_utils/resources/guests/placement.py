@@ -2,28 +2,29 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The nodes for new guests: those that have the images, and have promised the smallest part of their memory."""
+"""Ranks the nodes for a guest: the best one has promised the smallest part of its memory."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Collection
 from math import inf
 
-from ...guests.cluster_view import ClusterView
+from ...view.cluster import ClusterView
+from ...view.nodes import Node
 
 
 class Placement:
-    """C(view) lists a storage on each node that may use it. C(closed): nodes that are never chosen."""
+    """C(closed): nodes that are never chosen."""
 
     def __init__(self, view: ClusterView, closed: Collection[str] = ()) -> None:
-        self.memory: dict[str, float] = {}
+        self._view = view
+        self.memory: dict[str, float] = dict(view.planned.joining)
         self.promised: dict[str, int] = {}
-        self.storages = view.listed_storages
         # the node of each guest
         self.nodes: dict[int, str] = {}
         self.templates: dict[int, str] = {}
         for node in view.nodes.values():
-            if view.is_online(node.name) and node.name not in closed:
+            if node.is_online and node.name not in closed:
                 # who lacks Sys.Audit is not told
                 self.memory[node.name] = node.memory or inf
         for guest in view.guests.values():
@@ -36,17 +37,14 @@ class Placement:
             self.nodes[int(vmid)] = home
             self.promise(home, memory)
 
-    def choose(
-        self, memory: int, storages: Iterable[str], has_files: Callable[[str], bool], avoided: Collection[str] = ()
-    ) -> str | None:
-        """C(memory) in bytes. C(has_files): whether a node has the images. None if no node has all that a guest needs.
+    def rank(self, memory: int, avoided: Collection[str] = ()) -> list[str]:
+        """Return the nodes, the best first. C(memory) is in bytes. Nobody knows how full a node without metrics is."""
 
-        A node in C(avoided) is only chosen if there is no other.
-        """
-        needed = set(storages)
-        nodes = [node for node in self.memory if all((node, one) in self.storages for one in needed)]
-        nodes.sort(key=lambda one: (one in avoided, (self.promised.get(one, 0) + memory) / self.memory[one], one))
-        return next(filter(has_files, nodes), None)
+        def weigh(node: str) -> tuple[bool, bool, float, str]:
+            has_metrics = self._view.nodes.get(node, Node(node)).has_metrics
+            return node in avoided, not has_metrics, (self.promised.get(node, 0) + memory) / self.memory[node], node
+
+        return sorted(self.memory, key=weigh)
 
     def promise(self, node: str, memory: int) -> None:
         self.promised[node] = self.promised.get(node, 0) + memory

@@ -15,13 +15,12 @@ from dataclasses import replace
 from ...api.connection import Api
 from ...core.changes import Change, Present, Wanted
 from ...core.findings import Finding
-from ...guests.cluster_view import ClusterView, Node
 from ...guests.guest import CONTAINER, VM, GuestKind
 from ...guests.options import parse_options
+from ...view.cluster import ClusterView
 from ..access.pool_losses import PoolLosses
 from ..backups import guards
-from ..replication import runs
-from ..replication.copies import Pools
+from ..replication.copies import warn_of_failing_jobs
 from ..replication.removal import ReplicaRemoval
 from .checks import (
     addresses,
@@ -155,7 +154,7 @@ class Review:
         # Proxmox refuses to add a volume that cannot be replicated, but not to move one there
         replicated = {slot: storage for slot, storage in plan.moves.items() if plan.to_set.disks[slot].replicate}
         if replicated:
-            for finding in Pools(self._api).unfit(runs.configured(self._api, int(plan.vmid)), replicated):
+            for finding in warn_of_failing_jobs(self._view, self._view.list_jobs(plan.vmid), replicated):
                 yield finding.inside("move_volumes").inside(plan.where)
         yield from _run_checks([settings.check_unreadable_slots, settings.check_start], [plan], self._view)
 
@@ -184,7 +183,7 @@ class Review:
             yield from guards.unsaved(self._api, self._kind.type, removals, self._request.require_backup)
         for vmid in removed:
             plan = self.plans[vmid]
-            for finding in ReplicaRemoval(self._api, plan.guest.node, self._kind.type, int(vmid)).warnings():
+            for finding in ReplicaRemoval(self._api, plan.guest).warnings():
                 yield finding.inside(plan.where)
 
     def _review_creations(self, settled: Mapping[str, Wanted]) -> Iterator[Finding]:
@@ -206,10 +205,10 @@ class Review:
         new_vmids = [plan.vmid for plan in new]
         for plan in new:
             yield from new_guests.check_free_vmid(plan, view)
+            whole = self._whole_guests.get(plan.vmid, plan)
             if plan.vmid not in self._rebuilt:
-                whole = self._whole_guests.get(plan.vmid, plan)
                 yield from stray_volumes.check_stray_volumes(whole, view, self._request.ignore_volumes)
-            yield from new_guests.check_node(plan, view)
+            yield from new_guests.check_node(whole, view)
             yield from clones.check_source_name(plan, view, list(settled.values()))
             yield from clones.check_source_vmid(plan, view, new_vmids)
             yield from new_guests.check_files(plan, view)
@@ -233,9 +232,7 @@ class Review:
             change = replace(change, wanted=replace(change.goal, values={**change.goal.values, "node": node}))
             if self._kind is VM and plan.starts_empty:
                 wanted = parse_options(settled.get(plan.vmid, change.goal).values)
-                change, warnings = arm.adapt_creation(
-                    change, wanted, self._view.nodes.get(node, Node(node)).architecture
-                )
+                change, warnings = arm.adapt_creation(change, wanted, self._view.read_architecture(node))
                 yield from warnings
             self._store(change)
 

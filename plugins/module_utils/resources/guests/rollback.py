@@ -21,8 +21,11 @@ from ...core.effects import DESTROYS, INTERRUPTS
 from ...core.findings import Finding, listed, missing
 from ...guests import storage_types
 from ...guests.config import Section
+from ...guests.devices import find_storage
+from ...guests.guest import Guest
+from ...view.cluster import ClusterView
 from ..replication import runs
-from .actions import Named, each, named
+from .actions import about, check_lock, each, find_named
 from .rollback_start import await_start
 
 ARGUMENTS: dict[str, Any] = {
@@ -49,20 +52,21 @@ _LEFT_OUT = re.compile(
 class Rollback:
     """C(before) and C(after): settings that differ."""
 
-    guest: Named
+    guest: Guest
+    snapshot: str
+    interrupts: bool
     start: bool
     before: Mapping[str, Any]
     after: Mapping[str, Any]
 
     def summary(self) -> dict[str, Any]:
-        row = self.guest.row
-        effects = [DESTROYS, *([INTERRUPTS] if self.guest.running else [])]
-        values = {"vmid": row["vmid"], "name": row.get("name"), "snapshot": self.guest.item["snapshot"]}
+        effects = [DESTROYS, *([INTERRUPTS] if self.interrupts else [])]
+        values = {"vmid": int(self.guest.vmid), "name": self.guest.name or None, "snapshot": self.snapshot}
         return wording.guest(values, "roll back", effects)
 
     def carry_out(self, api: Api, warn: Callable[[str], None]) -> None:
-        node, vmid = self.guest.row["node"], self.guest.vmid
-        path = f"{self.guest.path}/snapshot/{self.guest.item['snapshot']}/rollback"
+        node, vmid = self.guest.node, int(self.guest.vmid)
+        path = f"{self.guest.path}/snapshot/{self.snapshot}/rollback"
         upid = runs.between_runs(api, node, vmid, lambda: api.post(path, start=self.start or None))
         if self.start and (reason := await_start(api, upid)):
             warn(f"{self.guest.title} was rolled back, but has not started: {reason}")
@@ -71,17 +75,15 @@ class Rollback:
 
 
 def converge(module: Any, api: Api) -> dict[str, Any]:
-    found, findings = named(api, module.params["guests"])
-    storages: dict[str, Mapping[str, Any]] = {}
-    if found:
-        storages = {str(row["storage"]): row for row in api.get("/storage")}
+    view = ClusterView(api)
+    found, findings = find_named(view, module.params["guests"])
     ready = []
-    for guest in found:
-        wrong = list(_problems(api, guest, module.params["allow_rollback"], storages))
+    for guest, item in found:
+        wrong = about(guest, _problems(view, guest, item["snapshot"], module.params["allow_rollback"]))
         findings += wrong
-        ready += [] if wrong else [guest]
+        ready += [] if wrong else [(guest, item)]
     judge(module, findings)
-    work = [_plan(api, guest) for guest in ready]
+    work = [_plan(view, guest, item) for guest, item in ready]
     if not module.check_mode:
         each(work, lambda one: one.carry_out(api, module.warn))
     return {
@@ -94,34 +96,28 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
     }
 
 
-def _problems(
-    api: Api, guest: Named, allow: Collection[str], storages: Mapping[str, Mapping[str, Any]]
-) -> Iterator[Finding]:
-    name = guest.item["snapshot"]
-    times = {row["name"]: row["snaptime"] for row in api.get(f"{guest.path}/snapshot") if row["name"] != "current"}
+def _problems(view: ClusterView, guest: Guest, name: str, allow: Collection[str]) -> Iterator[Finding]:
+    times = {row["name"]: row["snaptime"] for row in view.api.get(f"{guest.path}/snapshot") if row["name"] != "current"}
     if name not in times:
-        yield guest.finding("snapshot", missing("snapshot", name, times), pending=True)
+        yield Finding("snapshot", missing("snapshot", name, times), pending=True)
         return
-    yield from guest.locked()
+    yield from check_lock(view, guest)
     # the list of guests is some seconds behind
-    word = f"{guest.vmid} {guest.status.get('name', '')}".strip()
+    word = f"{guest.vmid} {view.read_status(guest).name}".strip()
     if word not in allow:
         problem = f"everything that {guest.title} has written since the snapshot would be lost"
-        yield guest.finding("", problem, f"To roll back, set allow_rollback: ['{word}']")
+        yield Finding("", problem, f"To roll back, set allow_rollback: ['{word}']")
     later = [other for other, time in times.items() if time > times[name]]
-    if blocking := _in_the_way(api, guest, later, storages):
+    if blocking := _in_the_way(view, guest, name, later):
         problem = f"its storage only rolls back to the latest snapshot, and {listed(blocking)} is later"
-        yield guest.finding("snapshot", problem, "Remove later snapshots first")
+        yield Finding("snapshot", problem, "Remove later snapshots first")
 
 
-def _in_the_way(api: Api, guest: Named, later: Sequence[str], storages: Mapping[str, Mapping[str, Any]]) -> list[str]:
+def _in_the_way(view: ClusterView, guest: Guest, snapshot: str, later: Sequence[str]) -> list[str]:
     """Later snapshots of the same volumes, where storages cannot skip them (volume_rollback_is_possible)."""
-    volumes = {
-        volume
-        for volume in (_volumes(_settings(api, guest, guest.item["snapshot"])) if later else ())
-        if _in_a_row(storages.get(volume.partition(":")[0], {}))
-    }
-    return [name for name in sorted(later) if volumes and volumes & _volumes(_settings(api, guest, name))]
+    volumes = _volumes(_settings(view, guest, snapshot)) if later else set()
+    volumes = {volume for volume in volumes if _in_a_row(view.get_storage(find_storage(volume)).settings)}
+    return [name for name in sorted(later) if volumes and volumes & _volumes(_settings(view, guest, name))]
 
 
 def _in_a_row(storage: Mapping[str, Any]) -> bool:
@@ -129,8 +125,8 @@ def _in_a_row(storage: Mapping[str, Any]) -> bool:
     return able.only_latest if able else storage_types.has_volume_chains(storage)
 
 
-def _settings(api: Api, guest: Named, snapshot: str | None = None) -> dict[str, Any]:
-    found = api.get(f"{guest.path}/config", snapshot=snapshot)
+def _settings(view: ClusterView, guest: Guest, snapshot: str | None = None) -> dict[str, Any]:
+    found = view.api.get(f"{guest.path}/config", snapshot=snapshot)
     return {name: value for name, value in found.items() if not _LEFT_OUT.fullmatch(name)}
 
 
@@ -138,13 +134,15 @@ def _volumes(settings: Mapping[str, Any]) -> set[str]:
     return {disk.location for disk in Section.from_answer(settings).disks.values() if disk.holds_data}
 
 
-def _plan(api: Api, guest: Named) -> Rollback:
-    now, then = _settings(api, guest), _settings(api, guest, guest.item["snapshot"])
+def _plan(view: ClusterView, guest: Guest, item: Mapping[str, Any]) -> Rollback:
+    now, then = _settings(view, guest), _settings(view, guest, item["snapshot"])
     different = {name for name in now.keys() | then.keys() if now.get(name) != then.get(name)}
-    start = guest.item.get("start")
+    is_running = view.read_status(guest).is_running
     return Rollback(
         guest,
-        guest.running if start is None else start,
+        item["snapshot"],
+        is_running,
+        is_running if item.get("start") is None else item["start"],
         {name: now[name] for name in sorted(different & now.keys())},
         {name: then[name] for name in sorted(different & then.keys())},
     )

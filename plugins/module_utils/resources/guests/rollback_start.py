@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from ...api.connection import Api
 from ...core.errors import TaskError
+from ...view.cluster import ClusterView
 
 _STARTS = ("qmstart", "vzstart", "hastart")
 
@@ -18,13 +19,13 @@ _STARTS = ("qmstart", "vzstart", "hastart")
 def await_start(api: Api, rollback_upid: str) -> str | None:
     """Wait for the start that a rollback has begun, if any. Return the reason if it fails."""
     node, _pid, process_start, start_time, _type, vmid = rollback_upid.split(":")[1:7]
-    for task in api.get(f"/nodes/{node}/tasks", vmid=vmid, source="all", since=int(start_time, 16)):
+    for task in ClusterView(api).list_tasks(node, vmid=vmid, since=int(start_time, 16)):
         # since has whole seconds, and so may include an earlier start
-        is_later = int(task["pstart"]) > int(process_start, 16)
-        if task["type"] not in _STARTS or not is_later:
+        is_later = task.process > int(process_start, 16)
+        if task.type not in _STARTS or not is_later:
             continue
         try:
-            api.client.task(task["upid"], api.patience)
+            api.client.task(task.upid, api.patience)
         except TaskError as error:
             return error.reason
     return None

@@ -7,10 +7,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import replace
 from functools import cached_property
 
-from ...api import guest_locks
 from ...api.connection import Api
+from ...control.tasks import await_backup
 from ...core.changes import Change, Present, Wanted, judge, read_present
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding
@@ -19,9 +20,11 @@ from ...core.history import recording
 from ...core.options import Options
 from ...core.resource import Item
 from ...core.workers import Job
-from ...guests.cluster_view import ClusterView
+from ...guests.guest import BACKUP_LOCK
+from ...view.cluster import ClusterView
 from .. import postponing
 from ..many_at_once import ManyAtOnce
+from ..planned import read_planned
 from ..run import ResourceModule
 from .apply.create import create_guest
 from .apply.lock_retry import make_despite_timeouts
@@ -29,14 +32,13 @@ from .apply.remove import remove_guest
 from .apply.schedule import Schedule
 from .apply.session import Form, Session
 from .apply.update import update_guest
-from .checks.settings import advise_on_lock
+from .images import GuestImage, volume_id
 from .options.definition import GuestDefinition
 from .planning.merge import MergeRules
 from .planning.plan import plan_change
 from .planning.planner import GuestPlanner
 from .planning.request import GuestRequest
 from .planning.settle import SettledItems, settle_items
-from .reading.cluster import read_cluster
 from .reading.existing import BUSY, read_guests
 from .reading.settings import GuestState
 from .rebuild.progress import Rebuilds
@@ -67,10 +69,14 @@ class GuestRun(ManyAtOnce):
         # as they were last read
         self._present: dict[str, Present] = {}
 
+    def _look(self) -> ClusterView:
+        images = set(map(volume_id, self.api.expected(GuestImage)))
+        return ClusterView(self.api, planned=replace(read_planned(self.api), images=images))
+
     @cached_property
     def _view(self) -> ClusterView:
         """The cluster before the first change, without the guests that are rebuilt."""
-        return read_cluster(self.api).without(self._rebuilds.doomed)
+        return self._look().without(self._rebuilds.doomed)
 
     @cached_property
     def _review(self) -> Review:
@@ -100,7 +106,7 @@ class GuestRun(ManyAtOnce):
     def _run_with_rebuilds(self, state: str, wanted: Sequence[Wanted], unlisted: bool | None) -> GuestResult:
         rebuilds = self._rebuilds
         with rebuilds.select_guests(check_mode=self.module.check_mode):
-            judge(self.module, rebuilds.review_old_guests(read_cluster(self.api)))
+            judge(self.module, rebuilds.review_old_guests(self._look()))
             try:
                 values = super().result(state, list(map(rebuilds.rewrite_as_new, wanted)), unlisted=unlisted)
                 if self._finish_interrupted_rebuilds():
@@ -223,10 +229,10 @@ class GuestRun(ManyAtOnce):
 
     def write(self, change: Change, form: Form) -> None:
         plan = plan_change(self._request.definition.kind, change)
-        if plan.existing and plan.existing.lock == guest_locks.BACKUP:
-            guest_locks.await_backup(self.api, plan.guest.path)
+        if plan.existing and plan.existing.lock == BACKUP_LOCK:
+            await_backup(self.api, plan.guest)
             # if the lock is gone, the run plans this change again
-            raise ProxmoxError(f"it is locked ({guest_locks.BACKUP}).", hint=f"{advise_on_lock(plan.kind, plan.vmid)}.")
+            raise ProxmoxError(f"it is locked ({BACKUP_LOCK}).", hint=f"{plan.guest.advise_on_lock()}.")
         if plan.is_removal:
             remove_guest(self._session, change)
             return

@@ -10,13 +10,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime
 from typing import Any, ClassVar
 
-from ...core.errors import ProxmoxError
 from ...core.findings import Finding
 from ...core.kinds import BOOL, NOTES
 from ...core.resource import Field, Item, Reference, Resource
+from ...guests.guest import CONTAINER
+from ...view.cluster import ClusterView
+from ...view.guests import describe_offline_guests, require_online
 from ..cluster import Guest
 from ..replication import runs
-from . import located
 
 
 class Snapshot(Resource):
@@ -91,25 +92,24 @@ class Snapshot(Resource):
 
     def named(self, api: Any, identities: Sequence[str] | None) -> Iterable[Mapping[str, Any]]:
         api.results.pop("created", None)
-        guests = located.guests(api, None if identities is None else {one.split(" ")[0] for one in identities})
-        away = located.offline(api, list(guests.values()))
-        if away and identities is not None:
-            raise ProxmoxError(
-                f"{located.title(away[0])} is on the node {away[0]['node']}, which is offline. Nothing was changed.",
-                hint="Start the node, or leave its guests out.",
-            )
-        for vmid, guest in ((vmid, guest) for vmid, guest in guests.items() if guest not in away):
-            for row in api.get(f"{located.path(guest)}/snapshot"):
+        view = ClusterView(api)
+        guests = list(view.guests.values())
+        if identities is not None:
+            vmids = {one.split(" ")[0] for one in identities}
+            guests = [guest for guest in guests if guest.vmid in vmids]
+            require_online(view, guests)
+        for guest in (guest for guest in guests if not view.is_offline(guest.node)):
+            for row in api.get(f"{guest.path}/snapshot"):
                 if row["name"] != "current":
                     when = datetime.fromtimestamp(row["snaptime"], UTC)
                     created = api.results.setdefault("created", {})
-                    created[f"{vmid} {row['name']}"] = when.strftime("%Y-%m-%dT%H:%M:%SZ")
+                    created[f"{guest.vmid} {row['name']}"] = when.strftime("%Y-%m-%dT%H:%M:%SZ")
                     notes = {"description": row.get("description")}
-                    yield {"vmid": vmid, "name": row["name"], "guest": located.path(guest), **notes}
+                    yield {"vmid": guest.vmid, "name": row["name"], "guest": guest.path, **notes}
 
     def unreadable(self, api: Any) -> Iterable[str]:
-        away = located.offline(api, list(located.guests(api).values()))
-        return [f"{located.title(row)} is on the node {row['node']}, which is offline" for row in away]
+        view = ClusterView(api)
+        return describe_offline_guests(view, view.guests.values())
 
     # -- planning
 
@@ -120,12 +120,12 @@ class Snapshot(Resource):
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
         new = [change for change in changes if change.action == "create"]
-        guests = located.guests(api, {change.key.split(" ")[0] for change in new}) if new else {}
+        view = ClusterView(api)
         for change in new:
-            guest = guests.get(change.key.split(" ")[0])
-            if guest and not api.get(f"{located.path(guest)}/feature", feature="snapshot").get("hasFeature"):
+            guest = view.guests.get(change.key.split(" ")[0])
+            if guest and not view.has_feature(guest, "snapshot"):
                 hint = "ZFS, LVM-thin, Ceph RBD and qcow2 images do"
-                yield change.finding("", f"not all volumes of {located.title(guest)} support snapshots", hint)
+                yield change.finding("", f"not all volumes of {guest.title} support snapshots", hint)
 
     def explain(self, item: Item, reason: str) -> str | None:
         if "is locked" in reason:
@@ -138,17 +138,17 @@ class Snapshot(Resource):
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         vmid, name = change.key.split(" ")
-        guest = located.guests(api, {vmid})[vmid]
-        if guest["type"] == "lxc":
+        guest = ClusterView(api).guests[vmid]
+        if guest.kind is CONTAINER:
             form.pop("vmstate", None)
-        api.post(f"{located.path(guest)}/snapshot", snapname=name, **form)
+        api.post(f"{guest.path}/snapshot", snapname=name, **form)
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         api.put(f"{self._path(change)}/config", description=form.get("description", ""))
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         path, vmid = self._path(change), int(change.key.split(" ")[0])
-        runs.between_runs(api, located.node_in(path), vmid, lambda: api.delete(path))
+        runs.between_runs(api, path.split("/")[2], vmid, lambda: api.delete(path))
 
     @staticmethod
     def _path(change: Any) -> str:

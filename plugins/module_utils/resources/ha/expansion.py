@@ -10,9 +10,11 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from ...api.client import Client
+from ...api.connection import Api
+from ...view.cluster import ClusterView
 from ..run import version_of
 from . import placement
-from .objects import HaResource, HaRule
+from .objects import HaRule
 
 
 class Expansion(NamedTuple):
@@ -41,4 +43,4 @@ def _in_absent_groups(given: Mapping[str, Any], client: Client) -> set[str]:
     absent = {str(one.get("name")) for one in given["placement"] or () if one.get("state") == "absent"}
     if not (absent and client.installed):
         return set()
-    return {str(row["sid"]) for row in client.get(HaResource.path) if row.get("group") in absent}
+    return {sid for sid, row in ClusterView(Api(client)).ha_resources.items() if row.get("group") in absent}

@@ -24,12 +24,13 @@ from ...core.findings import Finding, listed
 from ...core.kinds import BOOL, INT, SET, STR, Kind, split_list
 from ...core.resource import Field, Item, Reference, Resource, Variant
 from ...core.wait import Deadline
+from ...view.cluster import ClusterView
 from .. import recovery_holds, versions
 from ..cluster import Guest, Node
 from ..jobs import ReplicationJob
 from ..member_lists import NOTE, MemberList
 from ..relations import failover
-from ..relations.state import State
+from ..relations.cluster_state import State
 from . import affinity
 
 _ID: dict[str, Any] = {
@@ -38,7 +39,6 @@ _ID: dict[str, Any] = {
 }
 _SID: dict[str, Any] = {"pattern": r"(?:vm|ct):[1-9][0-9]+", "meaning": "a guest such as vm:100 or ct:101"}
 _COUNT: dict[str, Any] = {"default": 1, "limits": (0, 2**31)}
-_GUEST_TYPES = {"qemu": "vm", "lxc": "ct"}
 # The HA manager starts within ten seconds
 _MANAGER_SECONDS = 90.0
 # The first pve-manager that depends on pve-ha-manager 5.2.5
@@ -117,16 +117,16 @@ class HaGroup(_OnNodes):
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
         removed = {change.key: change for change in changes if change.action == "delete"}
-        for row in api.get(HaResource.path) if removed else ():
-            if change := removed.get(row.get("group")):
-                yield change.finding("", f"cannot be deleted: used by HA resource '{row['sid']}'", pending=True)
+        for group, change in removed.items():
+            for sid in ClusterView(api).list_ha_group(group):
+                yield change.finding("", f"cannot be deleted: used by HA resource '{sid}'", pending=True)
         for change in changes:
             if change.action != "delete" and {*change.to_set, *change.to_unset} != {"comment"}:
                 yield from recovery_holds.check_ha_change(api, change, partial(self._has_member, api, change.key))
 
     @staticmethod
     def _has_member(api: Any, group: str, sid: str, _node: str) -> bool:
-        return any((row["sid"], row.get("group")) == (sid, group) for row in api.get(HaResource.path))
+        return sid in ClusterView(api).list_ha_group(group)
 
     def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
         return recovery_holds.settings(self, api, items)
@@ -200,13 +200,11 @@ class HaResource(Resource):
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
         created = [change for change in changes if change.action == "create"]
-        guests = (
-            {str(row["vmid"]): _GUEST_TYPES[row["type"]] for row in api.get(Guest.path, type="vm")} if created else {}
-        )
+        view = ClusterView(api)
         for change in created:
-            kind, _colon, vmid = change.key.partition(":")
-            if (other := guests.get(vmid, kind)) != kind:
-                yield change.finding("sid", f"the guest is {other}:{vmid}")
+            guest = view.guests.get(change.key.partition(":")[2])
+            if guest and guest.sid != change.key:
+                yield change.finding("sid", f"the guest is {guest.sid}")
         for change in changes:
             yield from recovery_holds.check_ha_change(api, change, partial(self._may_move, api, change))
 
@@ -220,7 +218,7 @@ class HaResource(Resource):
         if any(after.get(name) or name in change.to_unset for name in ("failback", "auto-rebalance")):
             return True
         starts = after.get("state") == "started" or ("state" in change.to_unset and before.get("state") != "started")
-        return starts and recovery_holds.rebalances_on_start(api)
+        return starts and ClusterView(api).rebalances_on_start
 
     def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
         for sid, place in places.items():
@@ -228,7 +226,7 @@ class HaResource(Resource):
             if resource.get("state") in ("disabled", "ignored"):
                 continue
             allowed = failover.allowed_nodes(state.nodes(), resource, state.items(HaRule), state.items(HaGroup))
-            for finding in failover.of_ha_guest(state, sid.partition(":")[2], allowed, state.items(ReplicationJob)):
+            for finding in failover.of_ha_guest(state, sid, allowed, state.items(ReplicationJob)):
                 yield finding.inside(place)
 
     def explain(self, item: Item, reason: str) -> str | None:
@@ -369,7 +367,7 @@ class HaRule(_OnNodes):
         needed = max((rule.nodes_needed for rule in map(affinity.rule, after) if rule), default=0)
 
         def probe() -> tuple[bool, Any]:
-            seen = api.get("/cluster/ha/status/manager_status")["manager_status"].get("node_status") or {}
+            seen = ClusterView(api).ha_status.nodes
             return len(seen) >= needed, listed(sorted(seen)) or "none"
 
         if needed:

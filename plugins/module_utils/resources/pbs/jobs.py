@@ -16,7 +16,7 @@ from ...core.findings import Finding
 from ...core.kinds import BOOL, CALENDAR, INT, option_name
 from ...core.resource import Field, Item
 from ..relations import pruning
-from ..relations.state import State
+from ..relations.state import Items
 from ..retention import keeps_fewer
 from .common import (
     AUTHID,
@@ -108,7 +108,7 @@ class PruneJob(BackupServerResource):
         if keeps_fewer(old, new) or (new and _moved(before, after)):
             yield DESTROYS
 
-    def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
+    def cautions(self, state: Items, places: Mapping[str, str]) -> Iterable[Finding]:
         return pruning.overlapping(state.items(PruneJob), places)
 
 

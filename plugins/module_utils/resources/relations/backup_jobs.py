@@ -17,7 +17,7 @@ from ...core.resource import Item
 from ..access.pools import Pool
 from ..storage import Storage
 from . import pruning
-from .state import State
+from .cluster_state import State
 
 # By type, the settings that say where a storage has its backups
 _LOCATION = {

@@ -11,8 +11,10 @@ from dataclasses import dataclass
 
 from ...guests.config import Section
 from ...guests.devices import CLOUD_INIT_VOLUME, Nic
+from ...guests.guest import Guest, GuestKind
+from ...guests.needs import Needs
 from ...guests.options import GuestOptions, parse_options
-from .state import State
+from .cluster_state import State
 
 
 @dataclass(frozen=True)
@@ -36,6 +38,11 @@ class Equipment:
         if known.is_item:
             return cls(parse_options(known.values))
         return cls(Section.from_answer(known.values))
+
+    def list_needs(self, vmid: str, kind: GuestKind) -> Needs:
+        if isinstance(self.guest, Section):
+            return Needs.of_config(Guest(vmid, kind, ""), self.guest)
+        return Needs.of_options(Guest(vmid, kind, ""), self.guest)
 
     def list_nics(self) -> list[Nic]:
         return [self.guest.nics[slot] for slot in sorted(self.guest.nics)]

@@ -14,10 +14,12 @@ from collections.abc import Iterator, Mapping
 from ...core.findings import Finding, listed
 from ...core.resource import Item
 from ...guests import storage_types
-from ..replicas import guest_of
+from ...guests.guest import CONTAINER, VM
+from ...guests.needs import Needs
+from ...view.replication import guest_of
 from ..storage import Storage
+from .cluster_state import State
 from .equipment import Equipment, Volume
-from .state import State
 
 _RESTRICT = "or restrict the guest to the other nodes (how: pin)"
 
@@ -76,8 +78,9 @@ def _by_storage(place: str, problem: str, volumes: list[Volume], hint: str) -> I
         yield Finding(place, f"{problem} {own}", hint, warning=True, general=f"{problem} the volumes on {storage}")
 
 
-def of_ha_guest(state: State, vmid: str, allowed: set[str], jobs: Mapping[str, Item]) -> Iterator[Finding]:
+def of_ha_guest(state: State, sid: str, allowed: set[str], jobs: Mapping[str, Item]) -> Iterator[Finding]:
     """Warn of what a guest lacks on one of the C(allowed) nodes. C(jobs): all replication jobs."""
+    vmid = sid.partition(":")[2]
     guest = Equipment.find(state, vmid)
     pinned_to_one = len(allowed) == 1 < len(state.nodes())
     if guest is None or pinned_to_one:
@@ -97,10 +100,21 @@ def of_ha_guest(state: State, vmid: str, allowed: set[str], jobs: Mapping[str, I
         if lacking := _lacking(state, storage, allowed):
             problem = f"HA may recover the guest on {listed(lacking)}, where its storage {storage} is not available"
             yield Finding("", problem, f"Extend nodes of the storage, {_RESTRICT}", warning=True)
+    yield from _of_obstacles(state, guest.list_needs(vmid, VM if sid.startswith("vm:") else CONTAINER), allowed)
     if slots := list(guest.list_slots_of_the_node()):
         general = "HA cannot move the guest, because it uses a device or path of its node"
         hint = "Use a hardware mapping for a device, and shared: true for a path that all nodes have"
         yield Finding("", f"{general}: {listed(slots)}", hint, warning=True, general=general)
+
+
+def _of_obstacles(state: State, needs: Needs, allowed: set[str]) -> Iterator[Finding]:
+    """The VLANs on the guest's own node have a check of their own."""
+    homes = state.homes(needs.guest.vmid)
+    for node in sorted(allowed):
+        for obstacle in state.list_obstacles(needs, node):
+            if obstacle.kind != "VLAN" or node not in homes:
+                hint = f"{obstacle.hint or 'Add it there'}, {_RESTRICT}"
+                yield Finding("", f"HA may move the guest to {node}, but {obstacle.text}", hint, warning=True)
 
 
 def _of_lagging_jobs(state: State, vmid: str, allowed: set[str]) -> Iterator[Finding]:

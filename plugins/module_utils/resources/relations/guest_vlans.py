@@ -11,8 +11,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from ...core.findings import Finding, listed
 from ...core.resource import Item
 from ...node.interfaces import vlans
+from .cluster_state import State
 from .equipment import Equipment
-from .state import State
 
 
 def findings(state: State, places: Mapping[str, str]) -> Iterator[Finding]:
@@ -27,18 +27,9 @@ def findings(state: State, places: Mapping[str, str]) -> Iterator[Finding]:
 
 def of_network(state: State, nodes: Iterable[str], network: Item, place: str) -> Iterator[Finding]:
     """C(network) has C(bridge), and C(tag) or C(trunks). Nodes with the same problem share a warning."""
-    name = str(network.get("bridge"))
     problems: dict[tuple[str, str], list[str]] = {}
     for node in sorted(nodes):
-        interfaces = state.interfaces(node)
-        bridge = interfaces.get(name, {})
-        if blocked := vlans.blocked(vlans.of_guest(network), bridge, interfaces):
-            problem = f"does not carry {vlans.text(blocked)}, so this traffic never leaves the node"
-            problems.setdefault((problem, "Add it to bridge_vids"), []).append(node)
-        elif network.get("trunks") and bridge.get("type") == "bridge" and not vlans.is_aware(bridge):
-            problem = (
-                f"is not VLAN-aware, so the guest does not start with {vlans.text(vlans.of_guest(network))} as trunks"
-            )
-            problems.setdefault((problem, "Set bridge_vlan_aware"), []).append(node)
+        if found := vlans.find_problem(network, state.interfaces(node)):
+            problems.setdefault(found, []).append(node)
     for (problem, hint), affected in problems.items():
-        yield Finding(place, f"{name} on {listed(affected)} {problem}", hint, warning=True)
+        yield Finding(place, f"{network.get('bridge')} on {listed(affected)} {problem}", hint, warning=True)

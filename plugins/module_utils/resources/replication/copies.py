@@ -12,67 +12,26 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
-from functools import cached_property
-from typing import Any
 
 from ...api.connection import Api
-from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding, listed
-from ...core.kinds import read_bool
-from ...guests import storage_types
+from ...guests.devices import find_storage
+from ...guests.guest import Guest
+from ...view.cluster import ClusterView
+from ...view.replication import Job
 from ..backups.saved import Saved
-from .job_state import Job
 
 
-class Pools:
-    """The storages that can hold replicas."""
+def may_hold(view: ClusterView, node: str, volume: str) -> bool:
+    """A token does not see the storages for which it has no privilege."""
+    return find_storage(volume) not in view.storages or view.can_hold_replicas(node, find_storage(volume))
 
-    def __init__(self, api: Api) -> None:
-        self._api = api
 
-    @cached_property
-    def _storages(self) -> dict[str, Mapping[str, Any]]:
-        return {str(row["storage"]): row for row in self._api.get("/storage")}
-
-    @cached_property
-    def online(self) -> set[str]:
-        return {str(row["node"]) for row in self._api.get("/nodes") if row["status"] != "offline"}
-
-    def on(self, node: str) -> list[str]:
-        found = []
-        for name, row in sorted(self._storages.items()):
-            nodes = str(row.get("nodes") or node).split(",")
-            if storage_types.replicates(row) and node in nodes and not read_bool(row.get("disable", 0)):
-                found.append(name)
-        return found
-
-    def may_hold(self, node: str, volume: str) -> bool:
-        """A token does not see the storages for which it has no privilege."""
-        return _storage(volume) not in self._storages or _storage(volume) in self.on(node)
-
-    def volumes(self, node: str, vmid: int) -> dict[str, set[str]]:
-        """Return the volume IDs with a VMID by storage. A storage that cannot be listed is left out."""
-        found: dict[str, set[str]] = {}
-        if node not in self.online:
-            return found
-        for storage in self.on(node):
-            try:
-                rows = self._api.get(f"/nodes/{node}/storage/{storage}/content", vmid=vmid)
-            except (ApiError, ConnectionLost):
-                continue
-            found[storage] = {str(row["volid"]) for row in rows}
-        return found
-
-    def all_volumes(self, node: str, vmid: int) -> list[str]:
-        return sorted(set().union(*self.volumes(node, vmid).values()))
-
-    def unfit(self, jobs: Collection[Job], storages: Mapping[str, str]) -> Iterator[Finding]:
-        """Warn of volumes that would make a job fail. C(storages): where they go, by slot."""
-        for job in jobs:
-            for slot, storage in storages.items():
-                shared = read_bool(self._storages.get(storage, {}).get("shared", 0))
-                if job.leaving or shared or storage in self.on(job.target):
-                    continue
+def warn_of_failing_jobs(view: ClusterView, jobs: Collection[Job], storages: Mapping[str, str]) -> Iterator[Finding]:
+    """C(storages): where the volumes of their guest go, by slot."""
+    for job in jobs:
+        for slot, storage in storages.items():
+            if not (job.leaving or view.get_storage(storage).is_shared or view.can_hold_replicas(job.target, storage)):
                 problem = f"replication job {job.id} will fail, because {slot} goes to {storage}"
                 hint = f"Choose a ZFS storage that {job.target} has too, set replicate: false, or remove the job"
                 yield Finding("", problem, hint, warning=True)
@@ -115,16 +74,16 @@ def replicated(guest: Saved) -> dict[str, str]:
 
 def survey(api: Api, node: str, jobs: Collection[Job], volumes: Collection[str]) -> Iterator[Replica]:
     """Yield the replica of these C(volumes) for each job of a guest on C(node)."""
-    pools = Pools(api)
+    view = ClusterView(api)
     for job in jobs:
-        expected = sorted(one for one in volumes if pools.may_hold(job.target, one))
-        there = pools.volumes(job.target, job.vmid)
-        found = [one for one in expected if one in there.get(_storage(one), ())]
-        if job.target not in pools.online:
+        expected = sorted(one for one in volumes if may_hold(view, job.target, one))
+        there = view.find_replicas(job.target, job.vmid)
+        found = [one for one in expected if one in there.get(find_storage(one), ())]
+        if job.target not in view.online_nodes:
             yield Replica(job, expected, "that node is offline")
-        elif any(_storage(one) not in there for one in expected):
+        elif any(find_storage(one) not in there for one in expected):
             yield Replica(job, expected, "its storage cannot be listed")
-        elif not set(found) <= set(pools.all_volumes(node, job.vmid)):
+        elif not set(found) <= set(view.find_replica_volumes(node, job.vmid)):
             yield Replica(job, found, f"it may be the last copy: {node} does not have the original", unique=True)
         elif job.running and not job.failures:
             # a first run has not created all of them yet
@@ -137,9 +96,14 @@ def survey(api: Api, node: str, jobs: Collection[Job], volumes: Collection[str])
             yield Replica(job, found)
 
 
+def list_replicas(api: Api, guest: Guest) -> list[Replica]:
+    """Return those of a guest as it is now."""
+    view = ClusterView(api)
+    if jobs := view.list_job_states(guest.node, guest.vmid):
+        volumes = replicated(Saved.of(guest.kind.type, view.read_config(guest, current=True).settings))
+        return list(survey(api, guest.node, jobs, volumes.values()))
+    return []
+
+
 def delete(api: Api, node: str, volume: str) -> None:
-    api.delete(f"/nodes/{node}/storage/{_storage(volume)}/content/{volume}")
-
-
-def _storage(volume: str) -> str:
-    return volume.partition(":")[0]
+    api.delete(f"/nodes/{node}/storage/{find_storage(volume)}/content/{volume}")

@@ -14,13 +14,13 @@ from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
 from ...guests.options import parse_options
 from ...guests.storages import Storage as StorageSettings
-from ...guests.storages import read_storages
 from ...guests.volume_id import VolumeId
+from ...view.cluster import ClusterView
 from ..backups.saved import Saved
 from ..cluster import Guest
 from ..relations.equipment import Equipment
 from ..storage import Storage
-from .copies import Pools, replicated
+from .copies import replicated
 
 _HINT = "Only volumes on ZFS can be replicated"
 
@@ -29,14 +29,13 @@ def findings(api: Api, new_jobs: Sequence[Change]) -> Iterator[Finding]:
     """A guest that the same run has yet to change is only refused for what holds before and after that."""
     if not new_jobs:
         return
-    storages = {name: one for name, one in read_storages(api).items() if name not in api.expected(Storage)}
-    online = Pools(api).online
-    guests = {str(row["vmid"]): row for row in api.get("/cluster/resources", type="vm")}
+    view = ClusterView(api)
+    storages = {name: one for name, one in view.storages.items() if name not in api.expected(Storage)}
     for change in new_jobs:
         vmid = change.key.partition("-")[0]
         versions = []
-        if vmid in guests:
-            versions.append(_read_volumes(api, guests[vmid]) if guests[vmid]["node"] in online else None)
+        if vmid in view.guests:
+            versions.append(_read_volumes(view, vmid))
         if vmid in api.expected(Guest):
             versions.append(_predict_volumes(api, vmid))
         problems = [list(_list_problems(vmid, volumes, storages)) for volumes in versions]
@@ -50,19 +49,21 @@ def predict_node(api: Api, vmid: str) -> str:
     return str(api.forecast.guests.get(vmid, {}).get("node") or "") if api.forecast else ""
 
 
-def _read_volumes(api: Api, row: Mapping[str, object]) -> dict[str, str] | None:
+def _read_volumes(view: ClusterView, vmid: str) -> dict[str, str] | None:
     """Return by slot the storage or path of each volume that a job would copy, or None if the guest cannot be read."""
+    if view.is_offline(view.guests[vmid].node):
+        return None
     try:
-        settings = api.get(f"/nodes/{row['node']}/{row['type']}/{row['vmid']}/config", current=True)
+        settings = view.read_config(view.guests[vmid], current=True).settings
     except (ApiError, ConnectionLost):
         return None
-    guest, volumes = Saved.of(str(row["type"]), settings), {}
+    guest, volumes = Saved.of(view.guests[vmid].kind.type, settings), {}
     for one in guest.volumes:
         if one.source.startswith("/") and not one.cdrom and "replicate=0" not in settings[one.slot].split(","):
             volumes[one.slot] = one.source
     for slot, text in sorted(replicated(guest).items()):
         volume = VolumeId.parse(text)
-        if volume and volume.owner == str(row["vmid"]):
+        if volume and volume.owner == vmid:
             volumes[slot] = volume.storage
     # a snapshot may hold further volumes
     return volumes if volumes or "parent" not in settings else None

@@ -10,38 +10,39 @@ PVE/CLI/pvesr.pm). Neither asks whether the original exists.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
 from ...api.connection import Api
 from ...core.changes import Change
 from ...core.findings import Finding, listed
 from ...core.lost_node import advice
+from ...view.cluster import ClusterView
+from ...view.replication import guest_of
 from ..backups import gaps
-from ..replicas import guest_of
-from . import copies, runs
+from . import copies
+from .copies import may_hold
 
 RESCUE = f"If a node was lost: {advice('NODE')}"
 
 
 def find_reason_to_keep(api: Api, job_id: str, target: str) -> str:
     """Return why the replica has to outlast its job, or an empty text if the guest's node has all of its data."""
-    vmid, pools = int(guest_of(job_id)), copies.Pools(api)
-    guest = _find_guest(api, vmid)
+    vmid, view = int(guest_of(job_id)), ClusterView(api)
+    guest = view.guests.get(str(vmid))
     if guest is None:
         return "the guest no longer exists"
-    home = guest["node"]
-    if home not in pools.online:
+    home = guest.node
+    if home not in view.online_nodes:
         return "the guest's node is offline"
-    configured = copies.replicated(gaps.in_force(api, guest["type"], home, vmid)).values()
-    listings = pools.volumes(target, vmid)
+    configured = copies.replicated(gaps.in_force(api, guest.kind.type, home, vmid)).values()
+    listings = view.find_replicas(target, vmid)
     on_target = set().union(*listings.values())
     # a target that cannot be asked now carries out the removal when it is back
-    suspects = {*on_target, *(volume for volume in configured if pools.may_hold(target, volume))}
+    suspects = {*on_target, *(volume for volume in configured if may_hold(view, target, volume))}
     may_have_replica = on_target or any(volume.partition(":")[0] not in listings for volume in suspects)
-    if lacking := sorted(suspects.difference(pools.all_volumes(home, vmid))):
+    if lacking := sorted(suspects.difference(view.find_replica_volumes(home, vmid))):
         return f"{home} does not have {listed(lacking)}"
-    for job in runs.of_guest(api, home, vmid):
+    for job in view.list_job_states(home, vmid):
         is_first_run = job.running and not job.failures
         if job.id == job_id and may_have_replica and not (job.synced or is_first_run):
             return f"the job has never succeeded from {home}, so the data may differ"
@@ -50,19 +51,12 @@ def find_reason_to_keep(api: Api, job_id: str, target: str) -> str:
 
 def check_start(api: Api, change: Change, target: str) -> Iterator[Finding]:
     """Refuse to create or enable a job if only its target has some volumes of the guest."""
-    vmid, pools = int(guest_of(change.key)), copies.Pools(api)
-    guest = _find_guest(api, vmid)
-    if guest is None or guest["node"] not in pools.online:
+    vmid, view = int(guest_of(change.key)), ClusterView(api)
+    guest = view.guests.get(str(vmid))
+    if guest is None or guest.node not in view.online_nodes:
         return
-    home = guest["node"]
-    if unique := sorted(set(pools.all_volumes(target, vmid)).difference(pools.all_volumes(home, vmid))):
+    home = guest.node
+    if unique := sorted(set(view.find_replica_volumes(target, vmid)).difference(view.find_replica_volumes(home, vmid))):
         problem = f"the job may delete {listed(unique)} on {target}, which {home} does not have"
         hint = f"Set disable: true, or remove the data there with 'pvesm free' if it is not needed. {RESCUE}"
         yield change.finding("", problem, hint)
-
-
-def _find_guest(api: Api, vmid: int) -> Mapping[str, Any] | None:
-    for row in api.get("/cluster/resources", type="vm"):
-        if row["vmid"] == vmid:
-            return dict(row)
-    return None

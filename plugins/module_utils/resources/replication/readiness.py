@@ -12,23 +12,24 @@ from __future__ import annotations
 
 import contextlib
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 
 from ...api.connection import Api
 from ...core.errors import ApiError
 from ...core.findings import Finding
+from ...view.cluster import ClusterView
+from ...view.replication import Job
 from . import runs
-from .job_state import Job
 
 # These do not go away by themselves
 _LASTING = re.compile("No common base snapshot|missing replicate feature|unable to replicate")
 
 
 class Readiness:
-    """C(retry): whether failed jobs may be run again to find out. C(online): the nodes that are."""
+    """C(retry): whether failed jobs may be run again to find out."""
 
-    def __init__(self, api: Api, online: Collection[str], *, retry: bool) -> None:
-        self._api, self._online, self._retry = api, online, retry
+    def __init__(self, api: Api, *, retry: bool) -> None:
+        self._api, self._retry = api, retry
         self._jobs: dict[str, list[Job]] = {}
         self._retried_nodes: set[str] = set()
         self._fresh: set[str] = set()
@@ -57,7 +58,7 @@ class Readiness:
 
     def _job(self, node: str, vmid: int, target: str) -> Job | None:
         if node not in self._jobs:
-            self._jobs[node] = runs.on_node(self._api, node)
+            self._jobs[node] = ClusterView(self._api).list_jobs_on(node)
         for job in self._jobs[node]:
             if (job.vmid, job.target) == (vmid, target):
                 return job
@@ -66,9 +67,9 @@ class Readiness:
     def _run_failed_jobs(self, node: str) -> None:
         """All of a node together, so that they take one round of the scheduler."""
         self._retried_nodes.add(node)
-        due = []
+        due, view = [], ClusterView(self._api)
         for job in self._jobs.pop(node):
-            if not (job.failures and job.enabled and job.target in self._online):
+            if not (job.failures and job.enabled and view.is_online(job.target)):
                 continue
             # without the privilege, the last error has to do
             with contextlib.suppress(ApiError):

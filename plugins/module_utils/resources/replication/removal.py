@@ -8,60 +8,47 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from functools import partial
 from http import HTTPStatus
 
 from ...api.connection import Api
 from ...core.errors import ApiError
 from ...core.findings import Finding
-from ...guests.cluster_view import ClusterView, read_listing
-from ...guests.lazy import LazyLookup
-from ...guests.volume_users import list_linked_clones
-from ..backups import gaps
+from ...guests.guest import Guest
+from ...view.cluster import ClusterView
+from ...view.replication import JOBS, Job
+from ...view.volume_users import list_linked_clones
 from . import copies, runs
-from .job_state import Job
 
 
 @dataclass(frozen=True)
 class ReplicaRemoval:
     api: Api
-    node: str
-    kind: str
-    vmid: int
-
-    def _replicas(self) -> list[copies.Replica]:
-        jobs = runs.of_guest(self.api, self.node, self.vmid)
-        if not jobs:
-            return []
-        volumes = copies.replicated(gaps.in_force(self.api, self.kind, self.node, self.vmid))
-        return list(copies.survey(self.api, self.node, jobs, volumes.values()))
+    guest: Guest
 
     def warnings(self) -> Iterator[Finding]:
-        for replica in self._replicas():
+        for replica in copies.list_replicas(self.api, self.guest):
             if replica.kept and replica.volumes:
                 yield replica.warning()
 
     def carry_out(self) -> list[Finding]:
         """Return a warning for each replica that stays. The scheduler does the work, so that a kill leaves nothing half done."""
-        if not runs.configured(self.api, self.vmid):
+        if not ClusterView(self.api).list_jobs(self.guest.vmid):
             return []
-        runs.await_idle(self.api, self.node, [self.vmid], self.api.patience)
-        replicas = self._replicas()
-        pools = copies.Pools(self.api)
+        runs.await_idle(self.api, self.guest.node, [int(self.guest.vmid)], self.api.patience)
+        replicas = copies.list_replicas(self.api, self.guest)
         removable = [one for one in replicas if not one.kept]
-        view = ClusterView(listings=LazyLookup(partial(read_listing, self.api)))
-        if any(list_linked_clones(view, self.node, one.volumes) for one in removable):
+        if any(list_linked_clones(ClusterView(self.api), self.guest.node, one.volumes) for one in removable):
             # Proxmox refuses to remove this template
             return []
         marked = [one.job for one in removable if self._mark(one.job)]
-        runs.await_turn(self.api, self.node, marked)
-        runs.await_idle(self.api, self.node, [self.vmid], self.api.patience)
+        runs.await_turn(self.api, self.guest.node, marked)
+        runs.await_idle(self.api, self.guest.node, [int(self.guest.vmid)], self.api.patience)
         warnings = []
         for replica in replicas:
             job = replica.job
             if replica.kept and replica.volumes:
                 warnings.append(replica.warning())
-            elif left := pools.all_volumes(job.target, self.vmid):
+            elif left := ClusterView(self.api).find_replica_volumes(job.target, self.guest.vmid):
                 warnings.append(copies.staying(job.target, left, f"it could not be removed with job {job.id}"))
         return warnings
 
@@ -70,7 +57,7 @@ class ReplicaRemoval:
         if job.leaving:
             return True
         try:
-            self.api.delete(f"{runs.PATH}/{job.id}")
+            self.api.delete(f"{JOBS}/{job.id}")
         except ApiError as error:
             if error.status != HTTPStatus.FORBIDDEN:
                 raise

@@ -16,14 +16,14 @@ from collections.abc import Callable, Collection
 from typing import TypeVar
 
 from ...api.connection import Api
-from ...core.errors import ApiError, TaskError, Timeout
+from ...core.errors import ApiError, ProxmoxError, TaskError, Timeout
 from ...core.findings import listed
-from ...core.wait import Deadline
-from .job_state import Job
+from ...core.wait import Deadline, repeat
+from ...view.cluster import ClusterView
+from ...view.replication import JOBS, Job
 
 _Result = TypeVar("_Result")
 
-PATH = "/cluster/replication"
 # An idle scheduler that has missed two of its rounds is not working
 _IDLE_SECONDS = 150
 _INTERVAL = 2
@@ -31,43 +31,27 @@ _LOCKED_OUT = re.compile(r"/pve-migrate-\d+' - got timeout|Failed to obtain gues
 _ATTEMPTS = 3
 
 
-def configured(api: Api, vmid: int) -> list[Job]:
-    """Return the jobs of a VMID without their state. The guest need not exist."""
-    return [Job.of(row) for row in api.get(PATH) if int(row["guest"]) == vmid]
-
-
-def on_node(api: Api, node: str) -> list[Job]:
-    return [Job.of(row) for row in api.get(f"/nodes/{node}/replication")]
-
-
-def of_guest(api: Api, node: str, vmid: int) -> list[Job]:
-    """Reading the state takes a cluster-wide lock, so the node is only asked if there are jobs."""
-    if not configured(api, vmid):
-        return []
-    return [job for job in on_node(api, node) if job.vmid == vmid]
-
-
 def await_idle(api: Api, node: str, vmids: Collection[int], seconds: float) -> None:
     """Wait until no job of these guests is running."""
 
     def idle() -> tuple[bool, str]:
-        running = [job.id for job in on_node(api, node) if job.vmid in vmids and job.running]
+        running = [job.id for job in ClusterView(api).list_jobs_on(node) if job.vmid in vmids and job.running]
         return not running, f"job {listed(running)} is running"
 
-    if any(int(row["guest"]) in vmids for row in api.get(PATH)):
+    if any(job.vmid in vmids for job in ClusterView(api).jobs):
         Deadline(seconds).until("the replication to finish", idle, interval=_INTERVAL)
 
 
 def between_runs(api: Api, node: str, vmid: int, run_task: Callable[[], _Result]) -> _Result:
     """Repeat a migration, rollback or snapshot removal that a job has locked out. They take the lock before any change."""
-    for _attempt in range(_ATTEMPTS - 1):
-        try:
-            return run_task()
-        except TaskError as error:
-            if not _LOCKED_OUT.search(error.exitstatus):
-                raise
+
+    def has_waited_for_job(error: ProxmoxError) -> bool:
+        if not (isinstance(error, TaskError) and _LOCKED_OUT.search(error.exitstatus)):
+            return False
         await_idle(api, node, [vmid], api.patience)
-    return run_task()
+        return True
+
+    return repeat(run_task, _ATTEMPTS, has_waited_for_job)
 
 
 def await_turn(api: Api, node: str, due: Collection[Job]) -> list[str]:
@@ -78,7 +62,7 @@ def await_turn(api: Api, node: str, due: Collection[Job]) -> list[str]:
 
     def had_turn() -> tuple[bool, None]:
         nonlocal idle, waiting
-        jobs = on_node(api, node)
+        jobs = ClusterView(api).list_jobs_on(node)
         if any(job.running for job in jobs):
             idle = Deadline(_IDLE_SECONDS)
         waiting = [job.id for job in jobs if failures.get(job.id) == job.failures]
@@ -97,7 +81,7 @@ def schedule(api: Api, node: str, job_id: str) -> None:
 def catch_up(api: Api, node: str, vmid: int) -> list[str]:
     """Schedule the jobs of a guest whose volumes have changed, because a failover would start the old ones. Return warnings."""
     warnings = []
-    for job in configured(api, vmid):
+    for job in ClusterView(api).list_jobs(vmid):
         if job.leaving:
             continue
         outdated = f"The replica of guest {vmid} on {job.target} is outdated until job {job.id} runs"
@@ -115,13 +99,13 @@ def catch_up(api: Api, node: str, vmid: int) -> list[str]:
 def pause(api: Api, job_ids: Collection[str]) -> None:
     """A run that has begun goes on."""
     for job_id in job_ids:
-        api.put(f"{PATH}/{job_id}", disable=True)
+        api.put(f"{JOBS}/{job_id}", disable=True)
 
 
 def resume(api: Api, job_ids: Collection[str]) -> None:
     """Enable those of the jobs that still exist."""
     if not job_ids:
         return
-    for job in map(Job.of, api.get(PATH)):
+    for job in ClusterView(api).jobs:
         if job.id in job_ids and not job.enabled:
-            api.put(f"{PATH}/{job.id}", delete="disable")
+            api.put(f"{JOBS}/{job.id}", delete="disable")

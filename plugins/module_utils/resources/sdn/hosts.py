@@ -9,10 +9,7 @@ from __future__ import annotations
 from ...api.connection import Api
 from ...api.session import Unapplied
 from ...core.errors import ApiError, ConnectionLost, InputError
-
-
-def online(api: Api) -> list[str]:
-    return sorted(str(row["node"]) for row in api.get("/nodes") if row["status"] != "offline")
+from ...view.cluster import ClusterView
 
 
 def addresses(api: Api, node: str) -> set[str]:
@@ -25,7 +22,7 @@ def addresses(api: Api, node: str) -> set[str]:
 def refuse_pending(api: Api, done: str = "Nothing was changed.") -> None:
     """Raise InputError unless every node that will reload its network confirms that it has no pending changes."""
     pending = []
-    for node in online(api):
+    for node in ClusterView(api).online_nodes:
         try:
             interfaces = api.get(f"/nodes/{node}/network")
         except (ApiError, ConnectionLost) as error:

@@ -13,7 +13,7 @@ import re
 
 from ...api.connection import Api
 from ...core.errors import TaskError
-from . import hosts
+from ...view.cluster import ClusterView
 
 # Seconds by which the clocks of two nodes may differ
 _SKEW = 2
@@ -23,15 +23,14 @@ def failures(api: Api, upid: str) -> tuple[list[str], list[str]]:
     """Of the nodes that are online, and of the others."""
     _prefix, source, _pid, _pstart, started, *_rest = upid.split(":")
     node, before, found = source, "", {}
-    for row in api.get(f"/nodes/{source}/tasks/{upid}/log", start=0, limit=1000):
-        line = str(row["t"]).strip()
+    for line in map(str.strip, ClusterView(api).read_task_log(upid)):
         if match := re.fullmatch(r"(\S+): reloading network config", line):
             node, before = match[1], ""
         elif "failed: exit code" in line:
             found[node] = f"{line} ({before})" if before else line
         else:
             before = line
-    online = set(hosts.online(api))
+    online = set(ClusterView(api).online_nodes)
     for node in sorted(online - set(found)):
         if reason := last_failure(api, node, int(started, 16) - _SKEW):
             found[node] = reason
@@ -41,23 +40,22 @@ def failures(api: Api, upid: str) -> tuple[list[str], list[str]]:
 
 def last_failure(api: Api, node: str, since: int | None = None) -> str | None:
     """Why the newest reload of a node has failed. A token without Sys.Audit does not see these tasks."""
-    rows = api.get(f"/nodes/{node}/tasks", typefilter="srvreload", source="all", since=since)
-    reloads = [row for row in rows if row.get("id") == "networking"]
+    tasks = ClusterView(api).list_tasks(node, typefilter="srvreload", since=since)
+    reloads = [task for task in tasks if task.subject == "networking"]
     if not reloads:
         return None
-    newest = max(reloads, key=lambda row: (int(row["starttime"]), int(row.get("pstart", 0))))
+    newest = max(reloads, key=lambda task: (task.began, task.process))
     try:
-        if newest.get("status") != "OK":
-            api.client.task(newest["upid"], api.patience)
+        if newest.status != "OK":
+            api.client.task(newest.upid, api.patience)
     except TaskError as error:
         return error.reason
-    return _logged_failure(api, node, newest["upid"])
+    return _logged_failure(api, newest.upid)
 
 
-def _logged_failure(api: Api, node: str, upid: str) -> str | None:
+def _logged_failure(api: Api, upid: str) -> str | None:
     """Return a failure after which the task still ends with OK (PVE/Network/SDN/Dhcp.pm and Frr.pm)."""
-    for row in api.get(f"/nodes/{node}/tasks/{upid}/log", start=0, limit=5000):
-        line = str(row["t"]).strip()
+    for line in map(str.strip, ClusterView(api).read_task_log(upid)):
         if match := re.match(r"Could not run after_configure for DHCP server (\S+)", line):
             return (
                 f"the DHCP server dnsmasq@{match[1]} did not start. Read its journal, and check that Debian's own"

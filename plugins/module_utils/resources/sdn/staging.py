@@ -22,6 +22,7 @@ from ...core.changes import Present, Wanted, lenient, read_present
 from ...core.errors import ApiError, ConnectionLost, InputError, ProxmoxError, Timeout
 from ...core.kinds import option_name
 from ...core.wait import Deadline
+from ...view.cluster import ClusterView
 from . import fabrics, hosts, reloads
 from .common import PATH, Row, staged
 from .layout import Layout
@@ -216,7 +217,7 @@ class Stage:
             if row.get("type") in ("sdn", "network") and row.get("status") in ("pending", "error")
         }
         late = []
-        for node in hosts.online(self.api):
+        for node in ClusterView(self.api).online_nodes:
             with contextlib.suppress(ApiError, ConnectionLost), self.api.client.limited_to(_NODE_SECONDS):
                 if reloads.last_failure(self.api, node) or (node in suspects and self._pending_on(node)):
                     late.append(node)

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from ...api.connection import Api
 from ...core.changes import Present, read_present
 from ...core.resource import Item, OrderedList, Resource
+from ...view.cluster import ClusterView
 from .. import batch
 from ..run import version_of
 
@@ -71,9 +72,9 @@ def read(
 
 def _guests(api: Api, kind: str) -> Iterator[Existing]:
     excluded = api.exclusion.reasons if api.exclusion else ()
-    for row in api.get("/cluster/resources", type="vm"):
-        if row["type"] == GUESTS[kind] and str(row["vmid"]) not in excluded:
-            yield Existing(str(row["vmid"]), {"vmid": int(row["vmid"])}, str(row.get("name") or ""))
+    for vmid, guest in ClusterView(api).guests.items():
+        if guest.kind.type == GUESTS[kind] and vmid not in excluded:
+            yield Existing(vmid, {"vmid": int(vmid)}, guest.name)
 
 
 def _described(resource: Resource, present: Present, *, fresh: bool) -> Iterator[Existing]:

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.config import GuestConfig
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.storages import Storage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import KINDS, Guest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import (
     answers,
@@ -20,6 +20,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance impo
 )
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view.cluster import ClusterView
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_view import api_of
 
 VM = GuestConfig.from_file(
     "scsi0: ceph:base-9000-disk-0/vm-110-disk-0,size=1G\nscsi1: nas:110/vm-110-disk-1.raw\n"
@@ -39,8 +41,10 @@ def machine_with(root, answer):
 
 
 def watchers(machine, **settings):
-    storages = {"ceph": Storage("ceph", {"type": "rbd", **settings}), "nas": Storage("nas", {"type": "nfs"})}
-    return [str(watcher) for watcher in signs_of_life.of_images(machine, "VM 110", VM, storages)]
+    storages = [{"storage": "ceph", "type": "rbd", **settings}, {"storage": "nas", "type": "nfs"}]
+    view = ClusterView(api_of({"/storage": storages}), machine)
+    view.read_settings = lambda _guest: VM
+    return [str(watcher) for watcher in signs_of_life.of_images(view, Guest("110", KINDS["qemu"], "pve3"))]
 
 
 @pytest.mark.parametrize(

@@ -75,6 +75,7 @@ class Site(StandIn):
         for name, text in FILES.items():
             self.write(name, text)
         (self.pve / "nodes/pve2").mkdir()
+        self.write("../network/interfaces", "auto vmbr0\niface vmbr0 inet manual\n\tbridge-ports none\n")
         self.data = BOOTS + os.urandom(4096)
         self.disk(110).write_bytes(self.data.ljust(2**20, b"\0"))
 

@@ -10,6 +10,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all im
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall import lockout
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_inventory, test_resources
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import Node
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import BRIDGES
 from validate_in_process import judge
 
 MODULES = {one.variable: one.module for one in RESOURCES if "firewall" in one.module}
@@ -20,6 +21,7 @@ class Site(Node):
         super().__init__(root / "node", monkeypatch)
         self.api, self.monkeypatch, self.inventory = self, monkeypatch, root / "inventory"
         self.peers = set()
+        self.write("../network/interfaces", BRIDGES)
         monkeypatch.setattr(lockout, "needed", lambda _api: (self.peers, {22}))
 
     def batch(self, config, **arguments):

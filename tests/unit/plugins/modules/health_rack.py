@@ -163,7 +163,7 @@ class Rack:
             (server_jobs, "Machine", lambda: self.current),
             (TimedCalls, "call", lambda _self, function, path: function(path)),
             (Devices, "number", lambda _self, path: "8:0" if path == "/dev/sda" else None),
-            (DirectReader, "send", lambda _self, _method, path, *_more: self._get(path)),
+            (DirectReader, "send", lambda _self, _method, path, filters, *_more: self._get(path, filters)),
             (Ceph, "command", lambda _self, prefix, **_more: self._ceph(prefix)),
             (Ceph, "from_module", lambda *_more: Ceph()),
             (sending, "heartbeat", lambda *_more: setattr(self, "beats", self.beats + 1)),
@@ -206,11 +206,11 @@ class Rack:
     def quorate(self):
         return len(self.off) < 2
 
-    def _get(self, path):
+    def _get(self, path, filters=()):
         self.requests.append((self.current.hostname, path))
         nas = {"type": "storage", "storage": "nas", "shared": 1, "content": "backup", "plugintype": "nfs", **self.nas}
         resources = [{"type": "lxc", "vmid": 100, "name": "web", "node": "pve1", "status": "running"}, *self.guests]
-        for name in NODES:
+        for name in () if dict(filters).get("type") == "vm" else NODES:
             resources += [{"type": "node", "node": name, "status": "offline" if name in self.off else "online"}]
             resources += [{**nas, "node": name}]
         empty = "sdn/zones replication /cluster/ha/status/current /cluster/backup-info/not-backed-up /admin/gc"

@@ -19,8 +19,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_recover import NodeRecover
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import recovery_holds
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.node_files import NodeFiles
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view import answers as view_answers
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import conf
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
 from pvestandin import cluster as standin_commands
@@ -79,7 +79,7 @@ class LossSite(Cluster):
         monkeypatch.setattr(
             answers, "probe", lambda _machine, asked: dict.fromkeys(self.answering & set(asked), "answers")
         )
-        for module in (on_cluster, recovery_holds):
+        for module in (on_cluster, view_answers):
             monkeypatch.setattr(module, "Machine", lambda: self.machine)
 
     def skip_waits(self, monkeypatch):

@@ -13,9 +13,11 @@ from types import SimpleNamespace
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import node_files, records
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading import cluster
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view import answers
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from pvestandin import dispatch, faults, guest_processes, guests, ha, peers, proxy, pvefiles, tasks
+
+BRIDGES = "".join(f"auto {name}\niface {name} inet manual\n\tbridge-ports none\n\n" for name in ("vmbr0", "vmbr1"))
 
 
 class Killed(BaseException):
@@ -32,6 +34,7 @@ class Cluster(StandIn):
         (self.pve / "local").unlink()
         (self.pve / "local").symlink_to(f"nodes/{nodes[0]}")
         monkeypatch.setenv("PVE_STANDIN_NODE", nodes[0])
+        self.write("../network/interfaces", BRIDGES)
         for node in nodes[1:]:
             shutil.copytree(self.root, base / node, ignore=shutil.ignore_patterns("pve"))
             (base / node / "etc/pve").symlink_to(self.pve)
@@ -42,7 +45,7 @@ class Cluster(StandIn):
         # the environment says which node answers, so only one can at a time
         serial = contextlib.nullcontext(SimpleNamespace(map=map))
         monkeypatch.setattr(peers, "ThreadPoolExecutor", lambda max_workers: serial)
-        for module in (node_files, cluster, records):
+        for module in (node_files, answers, records):
             monkeypatch.setattr(module, "Machine", lambda: Machine(self.root))
 
     def set_offline(self, *offline):

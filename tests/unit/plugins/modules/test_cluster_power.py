@@ -6,13 +6,14 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
+from ansible_collections.baremetal.proxmox.plugins.module_utils.control import start_order
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph_record, shutdown_record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.shutdown_record import SHUTDOWN, Shutdown
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import cluster_power as cluster_operation
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_power as node_operation
-from ansible_collections.baremetal.proxmox.plugins.module_utils.power import controller, guests, node
+from ansible_collections.baremetal.proxmox.plugins.module_utils.power import controller, node
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster_power, node_power, resources
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph, Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_cluster_gate import (  # noqa: F401
@@ -55,7 +56,7 @@ class Power:
         monkeypatch.setattr(self.machine.cli, "run", self.command)
         monkeypatch.setattr(Client, "local", lambda **_options: Client(self.api))
         monkeypatch.setattr(Client, "installed", True)
-        monkeypatch.setattr(guests, "time", type("Clock", (), {"sleep": self.delays.append}))
+        monkeypatch.setattr(start_order, "time", type("Clock", (), {"sleep": self.delays.append}))
         for module in (cluster_operation, node_operation, resources):
             monkeypatch.setattr(module, "Machine", lambda: self.machine)
 
@@ -149,7 +150,7 @@ def test_stop_and_start(power):
     assert power.record == Shutdown([110, 111, 120], {"vm:110": "started"}, True, osds, 7, True)
     assert not power.stop()["changed"]
     assert power.start()["recorded"]
-    assert (power.api.writes, power.flags, power.record, power.delays) == (START, {"noscrub"}, None, [20, 0])
+    assert (power.api.writes, power.flags, power.record, power.delays) == (START, {"noscrub"}, None, [20])
     assert (power.start()["changed"], power.api.writes) == (False, [])
 
 

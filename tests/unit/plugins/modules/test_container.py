@@ -14,7 +14,6 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading import existing
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.slots import merged, read_size
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import FILES, TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
@@ -300,8 +299,12 @@ def test_no_size_is_the_one_that_a_volume_has(api: StandIn) -> None:
 
 
 def test_the_list_of_guests_tells_late_what_is_a_template(api: StandIn, monkeypatch: Any) -> None:
-    listed = existing.list_guest_rows
-    monkeypatch.setattr(existing, "list_guest_rows", lambda *given: [{**row, "template": 0} for row in listed(*given)])
+    def send(method: str, path: str, *given: Any) -> Any:
+        answer = real_send(method, path, *given)
+        return [{**row, "template": 0} for row in answer] if path == "/cluster/resources" else answer
+
+    real_send = api.send
+    monkeypatch.setattr(api, "send", send)
     golden = {**DNS, "vmid": "900", "hostname": "golden", "mounts": {}, "template": True}
     del golden["name"]
     run(api, golden, {"vmid": "121", "clone": 900, "storage": "tank"})

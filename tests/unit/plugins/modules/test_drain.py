@@ -13,13 +13,14 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import connection
+from ansible_collections.baremetal.proxmox.plugins.module_utils.control import power, settling, start_order
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import converge, drain, ha
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.ha_forecast import Rule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import migration, settling
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import move
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading import existing
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view.ha import Rule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
     FILES,
     fixture_api,  # noqa: F401
@@ -52,7 +53,7 @@ def fixture_clock(api, _machine, monkeypatch):  # noqa: F811
                 manager.turn(node)
 
     clock.sleep = sleep
-    for module in (checks, connection, converge, drain, ha, migration, existing, settling):
+    for module in (checks, connection, converge, drain, ha, move, existing, power, settling):
         monkeypatch.setattr(module, "Deadline", functools.partial(Deadline, clock=lambda: clock.now, sleep=sleep))
     # the environment says which node answers
     monkeypatch.setattr(peers, "ThreadPoolExecutor", lambda max_workers: ThreadPoolExecutor(1))
@@ -246,14 +247,16 @@ def test_refusal_names_nodes_without_a_status(api, monkeypatch):
 
     def without_pvestatd(method, path, params, timeout):
         answer = send(method, path, params, timeout)
-        if path == "/cluster/resources" and params.get("type") == "node":
-            return [{"node": row["node"], "type": "node", "status": "unknown"} for row in answer]
+        if path in ("/nodes", "/cluster/resources"):
+            unknown = [
+                {"node": row["node"], "type": "node", "status": "unknown"} for row in answer if row["type"] == "node"
+            ]
+            return [*unknown, *(row for row in answer if row["type"] != "node")]
         return answer
 
     monkeypatch.setattr(api, "send", without_pvestatd)
-    manage(api, "vm:110")
-    problem = "no guest can move to a node with the status unknown: pve2, pve3. Check 'journalctl -u pvestatd' there"
-    assert problem in run(api, guests=FREE)["problems"]
+    problem = "pvestatd reports no metrics of pve2, pve3, so nothing tells whether a guest fits there"
+    assert f"{problem}. Check 'journalctl -u pvestatd' there" in run(api)["problems"]
 
 
 def test_keep_is_refused_for_an_ha_container(api):
@@ -338,7 +341,9 @@ def test_guests_stop_and_start_in_their_startup_order(api, monkeypatch):
     run(api, **LONG)
     assert actions() == [("110/migrate", None), ("111/status/shutdown", "900"), ("120/migrate", "300")]
     delays = []
-    monkeypatch.setattr(drain, "time", SimpleNamespace(sleep=lambda seconds: delays.append((len(actions()), seconds))))
+    monkeypatch.setattr(
+        start_order, "time", SimpleNamespace(sleep=lambda seconds: delays.append((len(actions()), seconds)))
+    )
     run(api, state="absent")
     assert actions() == [("120/migrate", "300"), ("111/status/start", None), ("110/migrate", None)]
     assert delays == [(1, 20)]

@@ -8,6 +8,7 @@ import json
 
 import pytest
 import yaml
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import Guest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.exclusion import POOLS, TAGS, Exclusion
 from ansible_collections.baremetal.proxmox.plugins.modules import inventory_info, planned_changes, resources
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import exclusion, patch, tracking
@@ -47,7 +48,8 @@ OVERRIDDEN = {f"pve_{name}_state": "overridden" for name in STATES}
     ],
 )
 def test_forms_of_tags_and_pools(variables, vmids, warnings):
-    found = Exclusion(**exclusion.options(run_with(**variables).own), rows=ROWS)
+    guests = {str(row["vmid"]): Guest.from_row({**row, "type": "qemu"}) for row in ROWS}
+    found = Exclusion(**exclusion.options(run_with(**variables).own), guests=guests)
     assert (list(found.reasons), list(found.describe_unmatched())) == (vmids, warnings)
 
 

@@ -14,9 +14,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.control import settling
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import migration, settling
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import move
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from pvestandin import dispatch, guests, proxy
@@ -60,7 +61,7 @@ def fixture_api(tmp_path: Path, monkeypatch: Any, request: Any) -> StandIn:
         return answer.status, answer.data, answer.message, answer.errors, answer.attributes
 
     monkeypatch.setattr(proxy, "forward", forward)
-    monkeypatch.setattr(migration, "Deadline", functools.partial(Deadline, sleep=lambda _seconds: None))
+    monkeypatch.setattr(move, "Deadline", functools.partial(Deadline, sleep=lambda _seconds: None))
     return found
 
 
@@ -149,7 +150,7 @@ def test_disks_can_change_their_storage(api: StandIn) -> None:
     assert migrate(api, {"vmid": 110, "node": "pve2", "storage": "tank"})["changed"]
     assert api.writes == [("POST", "/nodes/pve1/qemu/110/migrate", {"target": "pve2", "targetstorage": "tank"})]
     result = migrate(api, {"vmid": 120, "node": "pve2", "storage": "fast"})
-    assert result["msg"] == "guests[120].storage: fast is not available on pve2. Nothing was changed."
+    assert result["msg"] == "guests[120].storage: storage fast is not available on pve2. Nothing was changed."
 
 
 def after(api: StandIn, monkeypatch: Any, path: str, happens: Callable[[], Any]) -> None:
@@ -174,7 +175,7 @@ def play_rounds(api: StandIn, monkeypatch: Any) -> None:
                 there.setenv("PVE_STANDIN_NODE", node)
                 manager.turn(node)
 
-    for module in (migration, settling):
+    for module in (move, settling):
         monkeypatch.setattr(module, "Deadline", functools.partial(Deadline, sleep=sleep))
 
 

@@ -239,7 +239,7 @@ def test_full_storage(site):
     site.saved(110)
     site.lose(110)
     site.write("standin-space.json", '{"guests": 0}')
-    assert "on the storage guests of pve1, which has 0 B left" in site.restore(110)["msg"]
+    assert "on the storage guests of pve2, which has 0 B left" in site.restore(110)["msg"]
     assert site.writes == []
     result = site.restore(110, check_space=False)
     assert "could not be restored" in result["msg"] and "No space left" in result["msg"]

@@ -5,7 +5,7 @@
 """What a backup, a restore or a move does to a guest is no drift."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.api import guest_locks
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import RESTARTING_LOCKS
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
@@ -41,7 +41,7 @@ def test_running_vm_runs_during_its_backup(node):
     assert (node.result["before"][0]["running"], node.result["warnings"]) == (True, [])
 
 
-@pytest.mark.parametrize("lock", guest_locks.RESTARTING)
+@pytest.mark.parametrize("lock", RESTARTING_LOCKS)
 def test_container_that_a_task_has_stopped_is_not_started(node, lock):
     node.write("nodes/pve1/lxc/341.conf", f"lock: {lock}\n")
     assert node.apply(Container, {"vmid": "341", "running": True}) == []

@@ -347,7 +347,7 @@ def test_what_a_node_lacks_for_a_guest(rack, config, words):
 def test_which_volumes_have_no_owner(rack, node, config, job, task, is_orphan):
     rack.add_guest(200, config, kind="qemu", node=node)
     has_volumes(rack.pve2, "vm-200-disk-0")
-    rack.api["/cluster/replication"] = [{"guest": 200, **job}] if job else []
+    rack.api["/cluster/replication"] = [{"id": "200-0", "guest": 200, **job}] if job else []
     if task:
         rack.add_task(task, 200, None, node=node)
     notes = [line for line in said(rack) if line.startswith("Note")]
@@ -548,10 +548,10 @@ def test_the_volumes_of_a_stray_guest_are_not_called_unowned(rack, shared, owner
         ({"disable": 1, "last_sync": 0}, "is disabled, and it has never copied container 200 g200 to pve3"),
         ({"disable": 1, "remove_job": "full", "next_sync": 1}, ""),
         ({"next_sync": 0}, "has a schedule without a next run"),
-        ({"next_sync": 1.8e9 - 600}, ""),
-        ({"next_sync": 1.8e9 - 7200}, "is overdue"),
-        ({"next_sync": 1.8e9 - 7200, "pid": 700}, ""),
-        ({"next_sync": 1.8e9 - 2 * DAY, "pid": 700}, "is overdue"),
+        ({"next_sync": 18 * 10**8 - 600}, ""),
+        ({"next_sync": 18 * 10**8 - 7200}, "is overdue"),
+        ({"next_sync": 18 * 10**8 - 7200, "pid": 700}, ""),
+        ({"next_sync": 18 * 10**8 - 2 * DAY, "pid": 700}, "is overdue"),
         ({"next_sync": 900, "last_try": 0, "last_sync": 0}, ""),
         ({"next_sync": 900, "last_try": 0}, ""),
         ({"last_try": 1.8e9 - 6 * DAY, "last_sync": 1.8e9 - 6 * DAY, "schedule": "sun 01:00"}, ""),

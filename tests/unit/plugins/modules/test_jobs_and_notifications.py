@@ -155,7 +155,7 @@ def test_replication_that_is_being_removed(api: StandIn) -> None:
 def test_replication_that_is_still_being_removed() -> None:
     rows: dict[str, Any] = {
         "/cluster/replication": [{"id": "100-0", "target": "pve2", "remove_job": "full"}],
-        "/cluster/resources": [{"vmid": 100, "node": "pve1"}],
+        "/cluster/resources": [{"vmid": 100, "node": "pve1", "type": "qemu"}],
         "/nodes": [{"node": "pve1"}, {"node": "pve2"}],
     }
 

@@ -13,6 +13,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection i
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import progress
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.drain import Drain, Return
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import migration
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.slow_tasks import SlowTasks
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
@@ -71,7 +72,7 @@ def test_number_of_migrations(cluster, datacenter, workers, at_once):
 def test_drain_and_return_follow_max_workers(cluster):
     cluster.write("datacenter.cfg", "max_workers: 4\n")
     cluster.add("qemu-server")
-    api, machine = Api(Client(cluster)), SimpleNamespace(hostname="pve1", cli=None)
+    api, machine = Api(Client(cluster)), SimpleNamespace(hostname="pve1", cli=None, read=Machine(cluster.root).read)
     Drain(api, machine, {}).carry_out(600, 600)
     assert (cluster.most(), "pve1" in map(cluster.node_of, VMIDS)) == (4, False)
     cluster.moments = []

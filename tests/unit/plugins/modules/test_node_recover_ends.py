@@ -25,10 +25,10 @@ from .test_node_recover_twice import break_listing, damage_backup
 def watch(site, monkeypatch, address, seconds):
     """A client has the image of VM 101 open, and times out so many seconds after the first question."""
 
-    def of_images(_machine, title, _config, _storages):
+    def of_images(_view, guest):
         timeouts.append(wait.Deadline(seconds))
-        if title == "VM 101 db" and timeouts[0].left > 0:
-            yield signs_of_life.Watcher(address, "vms:vm-101-disk-0", title)
+        if guest.vmid == "101" and timeouts[0].left > 0:
+            yield signs_of_life.Watcher(address, "vms:vm-101-disk-0", guest.title)
 
     timeouts = []
     site.add_vm(101, "db", "nas")

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import expected_votes
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import farewell
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import node_removal
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
@@ -240,8 +240,8 @@ def test_a_new_job_of_a_guest_that_has_moved_to_its_target_leads_back(site, monk
 @pytest.mark.parametrize(("lost", "is_removed"), [(["pve3"], False), (["pve2", "pve3"], True)])
 def test_the_last_node_does_not_depend_on_a_qdevice(site, monkeypatch, lost, is_removed):
     removals = []
-    monkeypatch.setattr(farewell, "corosync_status", lambda _machine: ([], {"qdevice": {"state": "A,V,NMW"}}))
-    monkeypatch.setattr(farewell.qdevice, "remove", lambda *_arguments: removals.append(site.read("corosync.conf")))
+    monkeypatch.setattr(node_removal, "corosync_status", lambda _machine: ([], {"qdevice": {"state": "A,V,NMW"}}))
+    monkeypatch.setattr(node_removal.qdevice, "remove", lambda *_arguments: removals.append(site.read("corosync.conf")))
     site.set_offline(*lost)
     site.recover(nodes=lost, remove=lost)
     assert ["pve3" in conf for conf in removals] == [False] * is_removed

@@ -8,7 +8,7 @@ import json
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.health.guests.survey import Survey
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import Guest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Killed
 from pvestandin import faults
@@ -179,14 +179,9 @@ def test_a_failed_restore_does_not_make_a_guest_count_as_stopped(site, monkeypat
     site.back_up(103)
     site.kill("pve3")
     site.recover(exclude=["103"])
-    monkeypatch.setattr(Survey, "__init__", lambda *given, init=Survey.__init__: stopped(init, *given))
+    monkeypatch.setattr(Guest, "from_row", lambda row, read=Guest.from_row: read({**row, "status": "stopped"}))
     site.recover()
     assert site.runs(103)
-
-
-def stopped(init, survey, probe):
-    init(survey, probe)
-    survey.rows["103"] = {**survey.rows["103"], "status": "stopped"}
 
 
 def test_a_task_that_proxmox_fails_to_begin_is_requested_again(site, monkeypatch):

@@ -32,7 +32,7 @@ FILES = {
     "corosync.conf": conf(1, 1, 2, 3),
     "nodes/pve3/lrm_status": "{}",
     "nodes/pve3/qemu-server/130.conf": "name: shop\nscsi0: nas:130/vm-130-disk-0.raw,size=8G\n",
-    "storage.cfg": "nfs: nas\n\tpath /mnt/pve/nas\n\tserver a\n\texport /b\n\tcontent images\n\tnodes pve1,pve3\n",
+    "storage.cfg": "dir: nas\n\tpath /var/lib/vz\n\tshared 1\n\tcontent images\n\tnodes pve1,pve3\n",
     "priv/authorized_keys": "ssh-rsa AAAA root@pve1\nssh-rsa BBBB root@pve3\n",
     "priv/known_hosts": "pve3 ssh-rsa BBBB\npve33 ssh-rsa CCCC\n",
     "replication.cfg": "local: 110-0\n\ttarget pve3\n\tsource pve1\n",
@@ -137,7 +137,7 @@ def test_fabric_that_names_the_node_is_reported(api: StandIn) -> None:
 def test_local_disks_are_lost(api: StandIn) -> None:
     api.write("nodes/pve3/qemu-server/130.conf", "name: shop\nscsi0: tank:vm-130-disk-0,size=8G\n")
     message = run(api, recover=[130])["msg"]
-    assert "recover: VM 130 has disks on tank of pve3, which is lost" in message
+    assert "recover: VM 130 shop stays down on pve3. Cannot be saved: scsi0" in message
     assert "playbooks/recover.yml -e pve_recover_node=pve3 --check" in message
 
 
@@ -305,7 +305,7 @@ def replicated(api, monkeypatch, **replicas):
 
     def send(method, path, params, timeout):
         if path.endswith("/storage/tank/content"):
-            return [{"volid": f"tank:vm-130-disk-{number}"} for number in replicas[path.split("/")[2]]]
+            return [{"volid": f"tank:vm-130-disk-{number}"} for number in replicas.get(path.split("/")[2], ())]
         return real(method, path, params, timeout)
 
     monkeypatch.setattr(api, "send", send)
@@ -326,7 +326,7 @@ def test_guest_moves_to_its_replica(api, monkeypatch, replicas, home, job):
     result = run(api, recover=[130])
     assert api.read(f"nodes/{home}/qemu-server/130.conf") == before
     assert result["changes"][0].get("to", "pve1") == home
-    assert f"continues from its replica on {home}" in result["warnings"][0]
+    assert f"on {home}, from a replica" in result["warnings"][0]
     assert api.writes == [
         ("DELETE", f"/cluster/replication/130-{job}", {"force": "1"}),
         ("DELETE", "/cluster/config/nodes/pve3", {}),
@@ -336,20 +336,21 @@ def test_guest_moves_to_its_replica(api, monkeypatch, replicas, home, job):
 @pytest.mark.parametrize(
     ("replicas", "problem"),
     [
-        ({"pve1": [0]}, "on pve1 lacks scsi1"),
-        ({"pve1": []}, "has disks on tank of pve3, which is lost"),
-        ({"pve4": [0, 1]}, "is replicated to pve4, which is offline"),
+        ({"pve1": [0]}, "Cannot be saved: scsi1"),
+        ({"pve1": []}, "No copy of it has survived"),
+        ({"pve2": [0, 1]}, "pve2 may have tank:vm-130-disk-0, but it is offline"),
     ],
 )
 def test_unusable_replica_is_refused(api, monkeypatch, replicas, problem):
     replicated(api, monkeypatch, **replicas)
+    api.write(".members", api.read(".members").replace('"id": 2, "online": 1', '"id": 2, "online": 0'))
     assert problem in run(api, recover=[130])["msg"]
     assert api.writes == []
     assert api.read("nodes/pve3/qemu-server/130.conf")
 
 
 def test_guest_that_the_api_does_not_list_is_kept(api, monkeypatch):
-    monkeypatch.setattr(removal.located, "guests", lambda *_arguments: {})
+    monkeypatch.setattr(removal.ClusterView, "guests", {})
     assert "/etc/pve/nodes/pve3/qemu-server/130.conf is the configuration of a guest" in run(api)["msg"]
     assert api.writes == []
 
@@ -378,4 +379,4 @@ def test_replica_of_a_disabled_job_is_passed_over(api, monkeypatch):
 def test_guest_gets_no_disk_of_the_surviving_node(api, line, refused):
     api.write("nodes/pve3/qemu-server/130.conf", f"name: shop\n{line}\n")
     result = run(api, recover=[130])
-    assert ("would be a different disk" in result.get("msg", ""), api.writes == []) == (refused, refused)
+    assert ("would be another disk" in result.get("msg", ""), api.writes == []) == (refused, refused)

@@ -9,13 +9,12 @@ from __future__ import annotations
 import pytest
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_network
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import DatacenterOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import BackupJob, ReplicationJob
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations import state as live
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations import cluster_state as live
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import FILES, fixture_api  # noqa: F401
 
@@ -43,6 +42,9 @@ TO_PVE2 = TO_BOTH.partition("\n\n")[0] + "\n"
 @pytest.fixture(autouse=True)
 def _site(api):
     api.write("storage.cfg", FILES["storage.cfg"] + STORAGES)
+    api.write(
+        "mapping/pci.cfg", "gpu\n" + "".join(f"\tmap id=8086:1234,node=pve{n},path=0000:01:00\n" for n in (1, 2, 3))
+    )
     api.write("user.cfg", "pool:web::110::\npool:dns::120::\n")
     (api.root / "etc/network").mkdir(exist_ok=True)
     (api.root / "etc/network/interfaces").write_text(
@@ -57,12 +59,12 @@ def assert_warns(result, text):
     assert [text in one for one in result["warnings"]] == [True] * bool(text), result["warnings"]
 
 
-def plan(api, monkeypatch, *steps):
+def plan(api, monkeypatch, *steps, **options):
     def start(connect):
         monkeypatch.setattr(batch.Connections, "client", lambda self, _runner: connect(self.module))
         planned_changes.main()
 
-    result = api.run(start, steps=[{"step": "any", "modules": one} for one in steps], host="pve1")
+    result = api.run(start, steps=[{"step": "any", "modules": one} for one in steps], host="pve1", **options)
     assert {one["kind"] for one in result["planned"]} == {"change"}, result["planned"]
     return result
 
@@ -194,12 +196,10 @@ def test_a_vlan_against_the_existing_bridge(api, network, text):
 
 
 def test_the_plan_leaves_a_declared_bridge_to_the_validation(api, monkeypatch):
-    monkeypatch.setattr(node_network, "converge", lambda _module: {"changed": False})
     guest = {"vm": {"config": [{"vmid": 110, "networks": {"net0": {"bridge": "vmbr0", "tag": 40}}}]}}
     assert_warns(plan(api, monkeypatch, guest), "VLAN 40")
-    assert_warns(
-        plan(api, monkeypatch, {"node_network": {"config": [{"name": "vmbr0", "bridge_vids": 40}]}}, guest), ""
-    )
+    declared = {"interfaces": {"vmbr0": {"bridge_vids": 40}}}
+    assert_warns(plan(api, monkeypatch, guest, nodes={"pve1": declared, "pve2": declared}), "")
 
 
 @pytest.mark.parametrize(

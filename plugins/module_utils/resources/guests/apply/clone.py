@@ -6,29 +6,25 @@
 
 from __future__ import annotations
 
-import contextlib
 from dataclasses import replace
 
-from ....api import guest_locks
 from ....api.connection import Api
+from ....control.tasks import await_backup, await_tasks
 from ....core import workers
 from ....core.changes import Change, refuse
-from ....core.errors import ProxmoxError, TaskError
+from ....core.errors import ProxmoxError
 from ....core.kinds import TAGS
-from ....guests import volume_users
-from ....guests.cluster_view import ClusterView
 from ....guests.config import Section
-from ....guests.guest import CONTAINER, VM, Guest
+from ....guests.guest import BACKUP_LOCK, CONTAINER, HOME_TAG, VM, Guest
 from ....guests.options import GuestOptions, parse_options
 from ....guests.values import get_text
-from ....lease.away import HOME_TAG
-from .. import located
+from ....view import volume_users
+from ....view.cluster import ClusterView
 from ..checks.clones import check_route
 from ..options import notes
 from ..options.definition import Values
 from ..options.tags import select_own_tags
 from ..planning.clone_route import CloneRoute
-from ..reading.cluster import read_cluster
 from ..reading.settings import parse_guest
 from . import lock_timeouts
 from .session import Session, write_text
@@ -38,14 +34,14 @@ _MOVING_TASKS = ("qmigrate", "vzmigrate", "qmmove", "move_volume")
 
 def create_clone(session: Session, change: Change) -> None:
     """Its notes call the clone unfinished if the next run could not tell otherwise what it lacks."""
-    api, wanted, view = session.api, parse_options(change.goal.values), read_cluster(session.api)
+    api, wanted, view = session.api, parse_options(change.goal.values), ClusterView(session.api)
     source = view.guests[wanted.clone]
-    config = _read_current_config(api, source)
+    config = view.read_config(source, current=True)
     route = _plan_route(session, view, source, config, wanted)
     refuse([finding.inside(change.where) for finding in check_route(route)])
     parameters = _choose_parameters(route, config.settings.get("description"))
-    if config.settings.get("lock") == guest_locks.BACKUP:
-        guest_locks.await_backup(api, source.path)
+    if config.settings.get("lock") == BACKUP_LOCK:
+        await_backup(api, source)
     api.post(f"{source.path}/clone", newid=change.key, **parameters)
     tags = config.settings.get("tags", "")
     if HOME_TAG in tags:
@@ -75,11 +71,11 @@ def deliver_clone(session: Session, change: Change) -> None:
     api = session.api
     clone = _await_moves(api, change.key)
     wanted = parse_options(change.goal.values)
-    route = _plan_route(session, read_cluster(api), clone, _read_current_config(api, clone), wanted)
+    route = _plan_route(session, ClusterView(api), clone, ClusterView(api).read_config(clone, current=True), wanted)
     if clone.node != route.target:
         _migrate(api, clone, route)
     clone = replace(clone, node=route.target)
-    config = _read_current_config(api, clone)
+    config = ClusterView(api).read_config(clone, current=True)
     if not volume_users.list_templates(config.disks.values()):
         _move_volumes(api, clone, config, route)
     write_text(api, clone, "description", notes.remove_transit_mark(config.settings.get("description")))
@@ -107,28 +103,20 @@ def _move_volumes(api: Api, clone: Guest, config: Section, route: CloneRoute) ->
         else:
             new_format = route.find_moved_format(slot)
             upid = api.post(f"{clone.path}/move_disk", disk=slot, storage=storage, format=new_format, delete=True)
-        lock_timeouts.free_moved(api, clone.path, upid, disk.volume)
+        lock_timeouts.free_moved(api, clone, upid, disk.volume)
 
 
 def _await_moves(api: Api, vmid: str) -> Guest:
     """Wait for the tasks that a killed run has started on a guest, and return where it is then."""
-    for task in api.get(f"/nodes/{_locate(api, vmid).node}/tasks", source="active", vmid=vmid):
-        if task["type"] in _MOVING_TASKS and not task.get("endtime"):
-            with contextlib.suppress(TaskError):
-                api.client.task(task["upid"], api.patience)
+    tasks = ClusterView(api).list_working_tasks(_locate(api, vmid).node, vmid=vmid)
+    await_tasks(api, [task for task in tasks if task.type in _MOVING_TASKS])
     return _locate(api, vmid)
 
 
 def _locate(api: Api, vmid: str) -> Guest:
-    row = located.guests(api).get(vmid)
-    if row is None:
-        raise ProxmoxError("somebody has removed it.")
-    return Guest.from_row(row)
-
-
-def _read_current_config(api: Api, guest: Guest) -> Section:
-    """A clone does not get the pending changes."""
-    return Section.from_answer(api.get(f"{guest.path}/config", current=True))
+    if guest := ClusterView(api).guests.get(vmid):
+        return guest
+    raise ProxmoxError("somebody has removed it.")
 
 
 def _plan_route(

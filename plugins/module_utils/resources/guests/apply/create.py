@@ -8,18 +8,18 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ....control import power
 from ....core.changes import Change
 from ....guests.guest import VM, Guest
 from ....guests.options import GuestOptions, parse_options
 from ....guests.values import get_table, get_text
+from ....view.cluster import ClusterView
 from .. import foreign
 from ..options import cloud_init, notes
 from ..options.definition import Values
 from ..options.device_text import format_device
 from ..options.vm_devices import DRIVE, EFI, NETWORK
 from ..planning.defaults import NEW_VM
-from ..reading.cluster import read_cluster
-from . import power
 from .clone import create_clone
 from .devices import format_new_devices
 from .formats import add_format, add_formats
@@ -72,7 +72,7 @@ def _create_from_options(session: Session, change: Change, form: Form) -> None:
         f"/nodes/{guest.node}/{guest.kind.type}", vmid=guest.vmid, pool=form.get("pool"), **(settings | mark), **devices
     )
     if "running" in form and wanted.running:
-        guest_after_start = power.start_guest(api, guest)
+        guest_after_start = power.start_stopped(api, guest)
         if mark:
             write_text(api, guest_after_start, "description", get_text(form, "description"))
     if "template" in form and wanted.template:
@@ -97,8 +97,8 @@ def _has_later_initial_option(wanted: GuestOptions) -> bool:
 
 def _import_vm(session: Session, vmid: str, values: Values) -> None:
     api, wanted, source = session.api, parse_options(values), get_table(values, "source")
-    view, parts = read_cluster(api), {part.option: part for part in session.definition.parts}
-    description = foreign.described(api, wanted.node, str(source["volume"]))
+    view, parts = ClusterView(api), {part.option: part for part in session.definition.parts}
+    description = view.describe_import(wanted.node, str(source["volume"]))
     disks, networks = foreign.devices(description, source, values)
     form: Form = {}
     for slot, keys in disks.items():

@@ -11,11 +11,10 @@ from dataclasses import replace
 
 from ....api.connection import Api
 from ....core.changes import Change
-from ....guests.cluster_view import ClusterView
 from ....guests.devices import Disk
+from ....view.cluster import ClusterView
 from ..options.definition import GuestDefinition, Keys
 from ..planning.plan import plan_change
-from ..reading.cluster import read_cluster
 
 # Version of pve-manager from which a TPM state may be other than raw
 _TPM_FORMATS_SINCE = (9, 0, 13)
@@ -26,14 +25,14 @@ def add_format(view: ClusterView, node: str, slot: str, keys: Keys) -> Keys:
     if disk.format or not disk.storage or not disk.holds_data:
         return keys
     preferred = view.get_storage(disk.storage).preferred_format
-    if preferred is None or (slot == "tpmstate0" and (view.versions.get(node) or ()) < _TPM_FORMATS_SINCE):
+    if preferred is None or (slot == "tpmstate0" and view.read_version(node) < _TPM_FORMATS_SINCE):
         return keys
     return {**keys, "format": preferred}
 
 
 def add_formats(api: Api, definition: GuestDefinition, change: Change) -> Change:
     """Return the change with a format for each volume that it adds."""
-    plan, view = plan_change(definition.kind, change), read_cluster(api)
+    plan, view = plan_change(definition.kind, change), ClusterView(api)
     to_set = deepcopy(change.to_set)
     for _part, slot, keys in definition.list_devices(to_set):
         disk, old = plan.to_set.disks.get(slot), plan.before.disks.get(slot)

@@ -14,16 +14,16 @@ import contextlib
 import re
 from collections.abc import Callable, Collection
 from functools import partial
-from typing import TypeVar
 
 from ....api.connection import Api
 from ....core import task_warnings
 from ....core.errors import ApiError, InputError, TaskError
+from ....core.wait import repeat
 from ....guests.config import Section
+from ....guests.devices import find_storage
+from ....guests.guest import Guest
 from ....guests.volume_id import VolumeId
-from .. import located
-
-_Result = TypeVar("_Result")
+from ....view.cluster import ClusterView
 
 # Each one waits for 10 seconds in Proxmox. pmxcfs breaks a lock after two minutes.
 ATTEMPTS = 15
@@ -50,19 +50,8 @@ def is_repeatable(error: ApiError | TaskError) -> bool:
     return has_timed_out(error)
 
 
-def _repeat_after_timeout(call: Callable[[], _Result]) -> _Result:
-    for _attempt in range(ATTEMPTS - 1):
-        try:
-            return call()
-        except (ApiError, TaskError) as error:
-            if not has_timed_out(error):
-                raise
-    return call()
-
-
-def read_log(api: Api, upid: str) -> list[str]:
-    rows = api.get(f"/nodes/{upid.split(':')[1]}/tasks/{upid}/log", start=0, limit=100000)
-    return [str(row["t"]) for row in rows]
+def _repeat_after_timeout(call: Callable[[], object]) -> None:
+    repeat(call, ATTEMPTS, lambda error: isinstance(error, (ApiError, TaskError)) and has_timed_out(error))
 
 
 def free(api: Api, node: str, volume: str) -> None:
@@ -75,7 +64,7 @@ def free(api: Api, node: str, volume: str) -> None:
 
 def free_logged(api: Api, upid: str) -> None:
     """Free the volumes that a removal or a migration had to leave on its node, and an aborted migration on its target."""
-    lines = read_log(api, upid)
+    lines = ClusterView(api).read_task_log(upid)
     for line in lines:
         named = _NOT_FREED.search(line)
         if named and _TIMED_OUT.search(line):
@@ -94,13 +83,13 @@ def _free_copies(api: Api, upid: str, log: str) -> None:
     if target is None or "ERROR: migration aborted" not in log:
         return
     # a container may have moved before its migration was aborted, and then uses the copies (phase1 in PVE/LXC/Migrate.pm)
-    guest = located.guests(api).get(upid.split(":")[6], {})
-    if guest.get("node") != upid.split(":")[1]:
+    view = ClusterView(api)
+    guest = view.guests.get(upid.split(":")[6])
+    if guest is None or guest.node != upid.split(":")[1]:
         return
     copies = {*_STALE_OF_CONTAINER.findall(log), *_COPY_OF_VM.findall(log)}
     for volume in sorted(copies.intersection(_IMPORTED.findall(log))):
-        rows = api.get(f"/nodes/{target[1]}/storage/{volume.partition(':')[0]}/content")
-        if any(row["volid"] == volume for row in rows):
+        if any(stored.id == volume for stored in view.list_volumes(target[1], find_storage(volume))):
             free(api, target[1], volume)
 
 
@@ -108,7 +97,7 @@ def has_only_left_volumes(api: Api, error: TaskError) -> bool:
     """Return whether a migration has succeeded, except that it timed out on freeing the originals."""
     if error.exitstatus != "migration problems":
         return False
-    for line in read_log(api, error.fields["upid"]):
+    for line in ClusterView(api).read_task_log(error.fields["upid"]):
         is_summary = line.startswith("TASK ") or "migration finished with problems" in line
         is_timeout = _NOT_FREED.search(line) and _TIMED_OUT.search(line)
         if "ERROR" in line and not (is_summary or is_timeout):
@@ -116,15 +105,15 @@ def has_only_left_volumes(api: Api, error: TaskError) -> bool:
     return True
 
 
-def free_moved(api: Api, path: str, upid: str, original: str) -> None:
+def free_moved(api: Api, guest: Guest, upid: str, original: str) -> None:
     """Free the original that a move with C(delete) had to leave. A container keeps it as an unused volume, a VM forgets it."""
-    if not any(_TIMED_OUT.search(line) for line in read_log(api, upid)):
+    if not any(_TIMED_OUT.search(line) for line in ClusterView(api).read_task_log(upid)):
         return
-    for slot, disk in Section.from_answer(api.get(f"{path}/config")).unused_disks.items():
+    for slot, disk in ClusterView(api).read_config(guest).unused_disks.items():
         if disk.volume == original:
-            _repeat_after_timeout(partial(api.put, f"{path}/config", delete=slot))
+            _repeat_after_timeout(partial(api.put, f"{guest.path}/config", delete=slot))
             return
-    free(api, located.node_in(path), original)
+    free(api, guest.node, original)
 
 
 def apply_pending(api: Api, path: str, earlier: Collection[str]) -> None:
@@ -172,15 +161,15 @@ class Leftovers:
         """Somebody may take the VMID while this waits for a lock. Proxmox lists a new guest before it has any volume."""
         for (node, storage), before in self._before.items():
             new = self._list_volumes(node, storage) - before
-            if self._vmid in located.guests(self._api):
+            if self._vmid in ClusterView(self._api).guests:
                 return
             for volume in sorted(new):
                 free(self._api, node, volume)
 
     def _list_volumes(self, node: str, storage: str) -> set[str]:
         volumes = set()
-        for row in self._api.get(f"/nodes/{node}/storage/{storage}/content", vmid=self._vmid):
-            volume = VolumeId.parse(row["volid"])
+        for stored in ClusterView(self._api).list_volumes(node, storage, vmid=self._vmid):
+            volume = VolumeId.parse(stored.id)
             if volume and volume.owner == self._vmid:
                 volumes.add(volume.text)
         return volumes

@@ -15,20 +15,21 @@ import contextlib
 import re
 
 from ....api.connection import Api
+from ....control import power
 from ....core import task_warnings, workers
 from ....core.changes import Change
 from ....core.errors import ApiError, InputError, ProxmoxError, TaskError
 from ....core.findings import listed
-from ....guests import volume_users
-from ....guests.cluster_view import ClusterView
 from ....guests.content_types import takes
+from ....guests.devices import find_storage
 from ....guests.guest import CONTAINER, Guest
 from ....guests.options import GuestOptions
+from ....view import volume_users
+from ....view.cluster import ClusterView
 from ...replication.removal import ReplicaRemoval
 from ..node_files import NodeFiles
 from ..planning.plan import plan_change
-from ..reading.cluster import read_cluster
-from . import lock_timeouts, power
+from . import lock_timeouts
 from .lxc_lines import swap_config
 from .session import Session, get_state
 
@@ -40,13 +41,13 @@ def remove_guest(session: Session, change: Change) -> None:
     api, plan, state = session.api, plan_change(session.kind, change), get_state(change)
     guest = plan.guest
     if state.running:
-        guest = power.stop_guest(api, guest, plan.before.startup.down)
+        guest = power.stop(api, guest, plan.before.startup.down)
     # Proxmox refuses to remove a guest with any other lock, which then still needs its replicas
     if state.lock in ("", "suspended"):
-        for finding in ReplicaRemoval(api, guest.node, guest.kind.type, int(guest.vmid)).carry_out():
+        for finding in ReplicaRemoval(api, guest).carry_out():
             session.warn(finding.inside(change.where))
     # freeing a large volume holds the lock of its storage for longer than another task waits
-    with workers.claimed(dict.fromkeys(_list_storage_claims(read_cluster(api), plan.before, guest.node), 1)):
+    with workers.claimed(dict.fromkeys(_list_storage_claims(ClusterView(api), plan.before, guest.node), 1)):
         destroy_guest(api, guest, purge=True)
 
 
@@ -77,7 +78,7 @@ def destroy_guest(api: Api, guest: Guest, **params: bool) -> None:
 def _free_remaining_volumes(api: Api, upid: str) -> None:
     node = upid.split(":")[1]
     failures = {}
-    for volume in _NOT_FREED.findall("\n".join(lock_timeouts.read_log(api, upid))):
+    for volume in _NOT_FREED.findall("\n".join(ClusterView(api).read_task_log(upid))):
         task_warnings.withdraw(f"'{volume}'")
         try:
             lock_timeouts.free(api, node, volume)
@@ -99,11 +100,11 @@ def _is_gone(api: Api, node: str, volume: str, content: str) -> bool:
 
     The listing is also empty for a content type that the storage no longer has (volume_list in PVE/Storage.pm).
     """
-    path = f"/nodes/{node}/storage/{volume.partition(':')[0]}"
+    view, storage = ClusterView(api), find_storage(volume)
     with contextlib.suppress(ApiError):
-        if "!" in api.user or not takes(api.get(f"{path}/status").get("content"), content):
+        if "!" in api.user or not takes(view.get_storage(storage).content, content):
             return False
-        return all(row["volid"] != volume for row in api.get(f"{path}/content", content=content))
+        return all(stored.id != volume for stored in view.list_volumes(node, storage, content))
     return False
 
 
@@ -113,7 +114,7 @@ def _drop_freed_volumes(api: Api, container: Guest, error: ProxmoxError) -> bool
     The API cannot do that: it frees a volume when it drops it, and never drops C(rootfs).
     """
     try:
-        volumes = volume_users.list_owned_volumes(read_cluster(api), container)
+        volumes = volume_users.list_owned_volumes(ClusterView(api), container)
     except ApiError:
         # the task has failed after it removed the configuration
         return False

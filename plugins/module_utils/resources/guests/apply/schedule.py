@@ -18,10 +18,10 @@ from functools import partial
 
 from ....core.changes import Change
 from ....core.workers import ALL, Job
-from ....guests.cluster_view import ClusterView
 from ....guests.guest import CONTAINER
 from ....guests.options import GuestOptions
 from ....guests.volume_id import find_owners
+from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
 
 # At about a second for each allocation, the last of them still gets the lock
@@ -68,7 +68,7 @@ class Schedule:
         return locks
 
     def _find_node(self, plan: GuestPlan) -> str:
-        return plan.guest.node or self.view.find_local_node()
+        return plan.guest.node or self.view.api.client.node
 
     def _keeps_its_place(self, plan: GuestPlan) -> bool:
         """Changed settings and rebuilds may interrupt guests that stand in for each other, without the inventory saying so."""

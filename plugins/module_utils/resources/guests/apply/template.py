@@ -9,6 +9,7 @@ from __future__ import annotations
 from ....api.connection import Api
 from ....core.errors import TaskError
 from ....guests.guest import CONTAINER, VM, Guest
+from ....view.cluster import ClusterView
 from . import lock_timeouts
 
 
@@ -21,5 +22,5 @@ def convert_to_template(api: Api, guest: Guest) -> None:
         lock_timeouts.finish_template(api, guest.path)
     if guest.kind is CONTAINER:
         # Proxmox does not tell the task, which only then has checked the storages
-        (task,) = api.get(f"/nodes/{guest.node}/tasks", source="all", typefilter="vztemplate", vmid=guest.vmid, limit=1)
-        api.client.task(task["upid"], api.patience)
+        (task,) = ClusterView(api).list_tasks(guest.node, typefilter="vztemplate", vmid=guest.vmid, limit=1)
+        api.client.task(task.upid, api.patience)

@@ -13,8 +13,9 @@ import re
 from dataclasses import replace
 
 from ....api.connection import Api
+from ....control import power
 from ....core.changes import Change
-from ....guests.guest import CONTAINER, VM, GuestKind
+from ....guests.guest import CONTAINER, VM, Guest, GuestKind
 from ....guests.options import parse_options
 from ....guests.values import get_text
 from ...replication import runs
@@ -22,7 +23,6 @@ from ..options import lxc_lines, notes
 from ..options.definition import GuestDefinition
 from ..options.device_text import append_unknown_keys
 from ..planning.plan import GuestPlan, plan_change
-from . import power
 from .clone import deliver_clone
 from .devices import compare_devices
 from .formats import add_formats
@@ -88,7 +88,7 @@ def _apply_change(session: Session, change: Change, form: Form) -> None:
     _write_pool(api, plan)
     if "lxc" in plan.changed:
         write_lines(api, plan.guest, plan.before.lxc, plan.to_set.lxc)
-    guest = power.apply_power_state(api, plan, is_outdated="lxc" in plan.changed)
+    guest = _apply_power_state(api, plan, is_outdated="lxc" in plan.changed)
     if plan.is_unfinished:
         write_text(api, guest, "description", get_text(form, "description"))
     if plan.to_set.template:
@@ -107,7 +107,7 @@ def _move_volumes(session: Session, change: Change, plan: GuestPlan) -> None:
     """The originals stay as unused disks. The rest of the change is planned again after the move."""
     api, guest = session.api, plan.guest
     if plan.to_set.running is False:
-        guest = power.stop_guest(api, guest, plan.after.startup.down)
+        guest = power.stop(api, guest, plan.after.startup.down)
     for slot, storage in plan.moves.items():
         if guest.kind is CONTAINER:
             api.post(f"{guest.path}/move_volume", storage=storage, volume=slot)
@@ -171,3 +171,20 @@ def _write_pool(api: Api, plan: GuestPlan) -> None:
         api.put("/pools", poolid=plan.to_set.pool, vms=plan.vmid, **{"allow-move": True})
     elif plan.left_pool:
         api.put("/pools", poolid=plan.left_pool, vms=plan.vmid, delete=True)
+
+
+def _apply_power_state(api: Api, plan: GuestPlan, *, is_outdated: bool) -> Guest:
+    """C(is_outdated): the guest needs a restart for a change that Proxmox does not list as pending."""
+    guest, seconds = plan.guest, plan.after.startup.down
+    if plan.to_set.running:
+        return power.start_stopped(api, guest)
+    if plan.to_set.running is False:
+        return power.stop(api, guest, seconds)
+    may_restart = plan.existing and plan.existing.running and plan.wanted.restart
+    if may_restart and (is_outdated or _has_pending_changes(api, guest)):
+        return power.restart(api, guest, seconds)
+    return guest
+
+
+def _has_pending_changes(api: Api, guest: Guest) -> bool:
+    return any("pending" in row or row.get("delete") for row in api.get(f"{guest.path}/pending"))

@@ -10,9 +10,9 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from ....core.findings import Finding
-from ....guests.cluster_view import ClusterView
 from ....guests.config import Section
 from ....guests.options import GuestOptions
+from ....view.cluster import ClusterView
 from ..options.written import DEFAULTS, DESCRIPTIVE
 from ..planning.addresses import parse_fixed_address
 from ..planning.plan import GuestPlan

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 
 from ....core.findings import Finding, listed
-from ....guests.cluster_view import ClusterView
+from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
 
 

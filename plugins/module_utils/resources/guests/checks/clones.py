@@ -11,10 +11,10 @@ from collections.abc import Collection, Iterator, Sequence
 from ....core.changes import Wanted
 from ....core.findings import Finding, listed, missing
 from ....guests import identity
-from ....guests.cluster_view import ClusterView
 from ....guests.devices import find_storage
 from ....guests.guest import CONTAINER
 from ....guests.options import GuestOptions
+from ....view.cluster import ClusterView
 from ...versions import dotted
 from ..planning.clone_route import CloneRoute
 from ..planning.plan import CloneSource, GuestPlan
@@ -56,7 +56,7 @@ def _is_running(source: CloneSource, view: ClusterView) -> bool:
         return False
     if source.options.running is not None or source.vmid not in view.guests:
         return bool(source.options.running)
-    return bool(view.running.get(view.guests[source.vmid].path))
+    return view.read_status(view.guests[source.vmid]).is_running
 
 
 def check_route(route: CloneRoute) -> Iterator[Finding]:
@@ -137,9 +137,9 @@ def check_target_version(plan: GuestPlan, view: ClusterView) -> Iterator[Finding
     source, target = view.guests.get(plan.wanted.clone), plan.wanted.node
     if source is None or source.node == target or not (view.is_online(source.node) and view.is_online(target)):
         return
-    if (view.versions.get(source.node) or ()) < identity.SINCE:
+    if view.read_version(source.node) < identity.SINCE:
         return
-    version = view.versions.get(target) or ()
+    version = view.read_version(target)
     if version < identity.SINCE:
         problem = f"{target} has Proxmox VE {dotted(version)}, which would erase the identity of the clone"
         yield plan.refuse("node", problem, f"Upgrade {target} first")

@@ -12,8 +12,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ....core.findings import Finding
-from ....guests.cluster_view import ClusterView
 from ....guests.options import GuestOptions
+from ....view.cluster import ClusterView
 from ..options.cloud_init import NEW_INSTANCE
 from ..planning.plan import GuestPlan
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....core.findings import Finding, listed
-from ....guests.cluster_view import ClusterView
 from ....node import subordinate_ids
+from ....view.cluster import ClusterView
 from ..node_files import NEEDS_NODE
 from ..planning.plan import GuestPlan
 
@@ -40,6 +40,6 @@ def check_id_ranges(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     if view.is_remote or not id_maps:
         return
     for id_kind, path in subordinate_ids.FILES.items():
-        if lines := subordinate_ids.find_missing_lines(id_kind, id_maps, view.files.get(path) or ""):
+        if lines := subordinate_ids.find_missing_lines(id_kind, id_maps, view.machine.read(path) or ""):
             problem = f"the container cannot start, because {path} lacks {listed(lines)}"
             yield plan.warn("lxc", problem, "Run the module node_id_ranges on all nodes")

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....core.findings import Finding
-from ....guests.cluster_view import ClusterView
 from ....guests.config import DEFAULT_MEMORY
 from ....guests.devices import Disk
+from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
 
 

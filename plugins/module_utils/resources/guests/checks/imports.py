@@ -11,7 +11,7 @@ from collections.abc import Iterator
 
 from ....core.errors import ApiError
 from ....core.findings import Finding
-from ....guests.cluster_view import ClusterView
+from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
 
 _LOSSES = {
@@ -25,7 +25,7 @@ def check_imported_vm(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
         return
     node, volume = plan.wanted.node, plan.wanted.source.volume
     try:
-        description = view.import_descriptions.get((node, volume)) or {}
+        description = view.describe_import(node, volume)
     except ApiError as error:
         yield plan.refuse_for_now("source", f"cannot read {volume} on {node}: {error.reason}")
         return

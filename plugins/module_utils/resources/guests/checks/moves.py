@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....core.findings import Finding
-from ....guests.cluster_view import ClusterView
 from ....guests.guest import CONTAINER, GuestKind
+from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
 
 

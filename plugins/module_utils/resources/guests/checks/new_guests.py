@@ -9,11 +9,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 
 from ....core.findings import Finding, missing
-from ....guests.cluster_view import ClusterView
-from ....guests.config import Section
 from ....guests.guest import Guest
+from ....guests.needs import Needs
+from ....view.cluster import ClusterView
+from ....view.fit import list_obstacles
+from ....view.guests import describe_offline_guest
+from ...new_vmids import NewVmids
 from ..planning.plan import GuestPlan
-from ..reading.existing import describe_offline_guest
 
 
 def check_namesakes(plans: Sequence[GuestPlan], view: ClusterView, listed_vmids: Collection[str]) -> Iterator[Finding]:
@@ -27,7 +29,7 @@ def check_namesakes(plans: Sequence[GuestPlan], view: ClusterView, listed_vmids:
         if not guest.name and view.is_offline(guest.node):
             yield _warn_of_unknown_name(guest)
             continue
-        name = guest.name or (view.configs.get(guest.path) or Section()).name
+        name = guest.name or view.read_config(guest).name
         for plan in unique:
             if name and plan.wanted.name == name:
                 problem = f"the {guest.kind.noun} {name} already exists with the VMID {guest.vmid}"
@@ -42,7 +44,7 @@ def _warn_of_unknown_name(guest: Guest) -> Finding:
 
 
 def check_vmid_range(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
-    if plan.vmid not in view.guests and (objection := view.vmid_objections.get(plan.vmid)):
+    if plan.vmid not in view.guests and (objection := NewVmids.read(view).objection(int(plan.vmid))):
         hint = "Choose another VMID, or turn enforce off first"
         yield plan.refuse("vmid", f"the datacenter option next-id {objection}", hint)
 
@@ -54,13 +56,17 @@ def check_free_vmid(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
 
 
 def check_node(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
-    if reason := view.maintenance.get(plan.wanted.node):
-        yield plan.refuse("node", reason, "End the maintenance first, or choose another node")
+    """The guest can be created all the same, unless its node is in maintenance. Storages and VLANs have checks of their own."""
+    needs = Needs.of_options(Guest(plan.vmid, plan.kind, ""), plan.after)
+    if plan.after.node in view.nodes or plan.after.node in view.planned.joining:
+        for obstacle in list_obstacles(view, needs, plan.after.node, ignored=("storage", "VLAN")):
+            is_refused = obstacle.kind == "maintenance" and plan.wanted.node == plan.after.node
+            yield Finding("node", obstacle.text, obstacle.hint, warning=not is_refused).inside(plan.where)
 
 
 def check_files(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     for option, volume in plan.wanted.list_files().items():
-        node = plan.wanted.node or view.find_local_node()
+        node = plan.wanted.node or view.api.client.node
         volumes = view.find_files_like(node, volume)
         if volume not in volumes:
             problem = f"{missing('volume', volume, volumes)} on {node}"

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....core.findings import Finding
-from ....guests.cluster_view import ClusterView
+from ....view.cluster import ClusterView
 from ..options.cloud_init import PASSWORD, is_clear_text
 from ..planning.plan import GuestPlan
 

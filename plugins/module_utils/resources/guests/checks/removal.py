@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 
 from ....core.findings import Finding, listed
-from ....guests import volume_users
-from ....guests.cluster_view import ClusterView
 from ....guests.devices import Disk
+from ....view import volume_users
+from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
 
 

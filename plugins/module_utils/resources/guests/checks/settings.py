@@ -8,11 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ....api import guest_locks
 from ....core.findings import Finding, missing
-from ....guests.cluster_view import ClusterView
-from ....guests.guest import GuestKind
+from ....guests.guest import BACKUP_LOCK
 from ....guests.options import GuestOptions
+from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
 from .items import advise_on_item
 
@@ -31,17 +30,13 @@ def check_name(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
 
 def check_lock(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
     """This only warns, because its task may end in time. The run waits for a backup, and a start resumes a hibernated VM."""
-    if plan.existing is None or plan.existing.lock in ("", guest_locks.BACKUP):
+    if plan.existing is None or plan.existing.lock in ("", BACKUP_LOCK):
         return
     only_switches = plan.is_removal or plan.changed == {"running"}
     if plan.existing.lock == "suspended" and only_switches:
         return
     problem = f"the {plan.kind.noun} is locked ({plan.existing.lock}), so Proxmox refuses this change"
-    yield plan.warn("", problem, advise_on_lock(plan.kind, plan.vmid))
-
-
-def advise_on_lock(kind: GuestKind, vmid: str) -> str:
-    return f"Wait until its task has ended. If none is running, remove the lock with '{kind.tool} unlock {vmid}'"
+    yield plan.warn("", problem, plan.guest.advise_on_lock())
 
 
 def check_firmware(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
@@ -76,8 +71,8 @@ def _list_device_options(options: GuestOptions) -> Iterator[tuple[str, str]]:
 
 def check_start(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     """The start that completes an interrupted creation cannot be left out."""
-    if plan.existing and plan.to_set.running and plan.existing.node in view.maintenance:
-        yield plan.refuse("running", view.maintenance[plan.existing.node], "End the maintenance first")
+    if plan.existing and plan.to_set.running and (reason := view.describe_maintenance(plan.existing.node)):
+        yield plan.refuse("running", reason, "End the maintenance first")
 
 
 def check_pool(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:

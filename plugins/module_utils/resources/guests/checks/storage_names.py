@@ -10,10 +10,10 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from ....core.findings import Finding, listed, missing
-from ....guests.cluster_view import ClusterView
 from ....guests.devices import SINGLE_DISKS
 from ....guests.guest import GuestKind
 from ....guests.options import GuestOptions
+from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
 
 # Without a storage.cfg, it takes all content types (PVE/Storage/Plugin.pm, parse_config)

@@ -14,11 +14,11 @@ from collections.abc import Collection, Iterator
 
 from ....core.errors import ConnectionLost
 from ....core.findings import Finding, listed
-from ....guests.cluster_view import ClusterView, Listing
 from ....guests.guest import CONTAINER, VM
 from ....guests.options import GuestOptions
 from ....guests.storages import NodeStorage
 from ....guests.volume_id import VolumeId
+from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
 
 _SUBVOLUME_TYPES = ("zfspool",)
@@ -78,7 +78,7 @@ def _find_volumes(view: ClusterView, storage: NodeStorage, vmid: str) -> list[st
     with contextlib.suppress(ConnectionLost):
         if VM.content not in storage.content:
             return list(_probe_volumes(view, storage, vmid))
-        for stored in view.find_volumes(Listing(storage.node, storage.name, VM.content)):
+        for stored in view.find_volumes(storage.node, storage.name, VM.content):
             volume = VolumeId.parse(stored.id)
             if volume and volume.owner == vmid and "-cloudinit" not in stored.id:
                 volumes.append(stored.id)

@@ -10,10 +10,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ....core.findings import Finding
-from ....guests.cluster_view import ClusterView
 from ....guests.config import DEFAULT_MEMORY
 from ....guests.devices import Disk
 from ....guests.options import GuestOptions, ImportSource
+from ....view.cluster import ClusterView
 from ..options.slot_choice import find_actual_slots
 from ..options.written import DEFAULTS
 from ..planning.plan import GuestPlan

@@ -10,10 +10,10 @@ from collections.abc import Iterator
 
 from ....core.findings import Finding, listed
 from ....guests import storage_types
-from ....guests.cluster_view import ClusterView
 from ....guests.devices import Disk
 from ....guests.guest import CONTAINER
 from ....guests.volume_id import VolumeId
+from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
 from ..slots import number_of_bytes
 
@@ -83,7 +83,7 @@ def _find_format(plan: GuestPlan, old: Disk) -> str:
 
 
 def _check_replication(plan: GuestPlan, view: ClusterView, disk: Disk) -> Iterator[Finding]:
-    if not disk.replicate or plan.vmid not in view.list_replicated_guests():
+    if not disk.replicate or not view.list_jobs(plan.vmid):
         return
     if disk.is_path:
         problem = f"the guest has a replication job, which cannot copy {disk.source}"
@@ -98,7 +98,7 @@ def _check_replication(plan: GuestPlan, view: ClusterView, disk: Disk) -> Iterat
 
 
 def _check_conversion(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
-    if plan.existing and (snapshots := view.snapshots.get(plan.guest.path)):
+    if plan.existing and (snapshots := view.list_snapshots(plan.guest)):
         yield plan.refuse("template", f"the guest has snapshots ({listed(snapshots)})", "Remove them first")
     if plan.kind is not CONTAINER:
         return

@@ -6,12 +6,13 @@
 
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Sequence
 
 from ....api.connection import Api
+from ....control.tasks import await_tasks
 from ....core.changes import Change
-from ....core.errors import ProxmoxError, TaskError
+from ....core.errors import ProxmoxError
+from ....view.cluster import ClusterView
 from ..node_files import NodeFiles
 from . import unpack
 
@@ -53,10 +54,8 @@ class Downloads:
     def _await_earlier(self, node: str) -> None:
         """Wait for downloads that an earlier run has started. Whether they succeed, the directory tells."""
         worker = "ociregistrypull" if self._values.get("reference") else "download"
-        for row in self._api.get(f"/nodes/{node}/tasks", source="active", typefilter=worker):
-            if row["id"] == self._download and not row.get("endtime"):
-                with contextlib.suppress(TaskError):
-                    self._api.client.task(row["upid"], self._api.patience)
+        tasks = ClusterView(self._api).list_working_tasks(node, typefilter=worker)
+        await_tasks(self._api, [task for task in tasks if task.subject == self._download])
 
     def _start(self, node: str) -> str:
         client, values = self._api.client, self._values
@@ -97,5 +96,5 @@ class Downloads:
 
 def file_names(api: Api, node: str, storage: str, kind: str | None) -> dict[str, str]:
     """Return the names of the files, each with its size and time."""
-    rows = api.get(f"/nodes/{node}/storage/{storage}/content", content=kind)
-    return {str(row["volid"]).rpartition("/")[2]: f"{row.get('size')} {row.get('ctime')}" for row in rows}
+    files = ClusterView(api).list_volumes(node, storage, kind)
+    return {file.id.rpartition("/")[2]: f"{file.details.get('size')} {file.details.get('ctime')}" for file in files}

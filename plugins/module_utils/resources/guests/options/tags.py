@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ....lease.away import HOME_TAG
+from ....guests.guest import HOME_TAG
 
 
 def select_own_tags(tags: Iterable[str]) -> list[str]:

@@ -15,10 +15,10 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
 from ....guests import storage_types
-from ....guests.cluster_view import ClusterView
 from ....guests.devices import Disk
 from ....guests.guest import CONTAINER, GuestKind
 from ....guests.options import GuestOptions
+from ....view.cluster import ClusterView
 
 
 @dataclass(frozen=True)
@@ -164,7 +164,7 @@ class CloneRoute:
         template = self.view.guests.get(self.wanted.clone)
         if "tpmstate0" in self.disk_storages or not (template and template.is_template):
             return True
-        return self.view.linkable.get(replace(template, node=self.source.node).path) is not False
+        return self.view.has_feature(template.on(self.source.node), "clone")
 
     def _list_disk_abilities(self) -> list[storage_types.Abilities]:
         """Even a linked clone copies the TPM state."""

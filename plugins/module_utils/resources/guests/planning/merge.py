@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from copy import deepcopy
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from ....core.findings import Invalid
-from ....guests.cluster_view import ClusterView
 from ....guests.devices import Disk
 from ....guests.values import get_list, get_table
+from ....view.cluster import ClusterView
 from ..fields import Part
 from ..options.definition import GuestDefinition, Keys, Values, is_copy
 from ..options.tags import select_maintenance_tags
@@ -26,7 +26,7 @@ class MergeRules:
     """C(resets_omitted): the state is V(replaced) or V(overridden). C(view) tells how the storages round sizes."""
 
     resets_omitted: bool = False
-    view: ClusterView = field(default_factory=ClusterView)
+    view: ClusterView | None = None
 
 
 def merge_item(definition: GuestDefinition, given: Values, present: Values | None, rules: MergeRules) -> Values:

@@ -7,15 +7,18 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 
 from ....core.findings import Finding, listed
 from ....core.parsers import MIB
-from ....guests.cluster_view import ClusterView
-from ....guests.config import DEFAULT_MEMORY, Section
+from ....guests.config import DEFAULT_MEMORY
+from ....guests.guest import Guest
+from ....guests.needs import Needs
 from ....guests.options import GuestOptions
 from ....guests.storages import INACTIVE_HINT
+from ....view.cluster import ClusterView
+from ....view.fit import choose_node
 from ..placement import Placement
 from .plan import GuestPlan
 
@@ -39,7 +42,7 @@ def choose_nodes(plans: Sequence[GuestPlan], view: ClusterView) -> NodeChoice:
             choice.findings.extend(_place_beside_source(plan, placement))
             continue
         if plan.vmid not in choice.nodes:
-            choice.nodes[plan.vmid] = _choose_node(plan.wanted, view, placement)
+            choice.nodes[plan.vmid] = _choose_node(plan, view, placement)
         if not plan.wanted.clone:
             choice.findings.extend(_check_active_storages(plan, choice.nodes[plan.vmid], view))
         choice.findings.extend(_place_on_node(plan, choice.nodes[plan.vmid], placement))
@@ -54,32 +57,34 @@ def _divert_clones(plans: Sequence[GuestPlan], view: ClusterView, choice: NodeCh
         source = view.guests.get(plan.wanted.clone)
         if plan.wanted.node or source is None or source.node not in view.maintenance:
             continue
-        config = view.configs.get(source.path) or Section()
+        config = view.read_config(source)
         storages = config.list_data_storages()
         if plan.wanted.storage and (plan.wanted.full or not config.is_template):
             storages.add(plan.wanted.storage)
-        node = placement.choose(source.memory, storages, bool)
+        candidates = filter(partial(_has_storages, view, storages), placement.rank(source.memory))
+        node = choose_node(view, Needs.of_config(source.on(""), config), candidates)
         if node and storages <= shared:
             choice.nodes[plan.vmid] = node
             placement.promise(node, source.memory)
         else:
-            problem = f"{view.maintenance[source.node]}, and no other node shares the storages of this clone"
+            problem = f"{view.describe_maintenance(source.node)}, and no other node shares the storages of this clone"
             choice.findings.append(plan.refuse("clone", problem, "End the maintenance first"))
 
 
-def _choose_node(wanted: GuestOptions, view: ClusterView, placement: Placement) -> str:
-    storages, memory = _list_needed_storages(wanted), _count_memory(wanted)
-    avoided = set(_locate_partners(wanted, placement).values())
-    has_files = partial(_has_files, view, wanted.list_files().values())
-
-    def is_ready(node: str) -> bool:
-        return not any(view.is_inactive(node, storage) for storage in storages) and has_files(node)
-
-    node = placement.choose(memory, storages, is_ready, avoided) or placement.choose(
-        memory, storages, has_files, avoided
-    )
+def _choose_node(plan: GuestPlan, view: ClusterView, placement: Placement) -> str:
+    wanted, storages = plan.wanted, _list_needed_storages(plan.wanted)
+    needs = replace(Needs.of_options(Guest(plan.vmid, plan.kind, ""), wanted), storages=storages)
+    ranked = placement.rank(needs.memory, _locate_partners(wanted, placement).values())
+    candidates = filter(partial(_has_storages, view, storages), ranked)
+    candidates = filter(partial(_has_files, view, wanted.list_files().values()), candidates)
     # without one, the node of this connection has the problems to name
-    return node or view.find_local_node()
+    return choose_node(view, needs, candidates) or view.api.client.node
+
+
+def _has_storages(view: ClusterView, names: Collection[str], node: str) -> bool:
+    if node in view.planned.joining:
+        return all(view.get_settled_storage(name).is_enabled_on(node) for name in names)
+    return all((node, name) in view.listed_storages for name in names)
 
 
 def _has_files(view: ClusterView, volumes: Collection[str], node: str) -> bool:

@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from ....core.changes import Change, Present, Wanted
 from ....core.plan import Planner
-from ....guests.volume_users import list_templates
+from ....view.volume_users import list_templates
 from ..options.definition import GuestDefinition, Values
 from ..reading.settings import GuestState
 from .merge import MergeRules, merge_item

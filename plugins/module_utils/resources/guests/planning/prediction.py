@@ -13,10 +13,9 @@ from dataclasses import dataclass, replace
 from ....core.changes import Change, Present, Wanted
 from ....core.errors import ApiError
 from ....core.findings import Finding, Invalid
-from ....guests.cluster_view import ClusterView
-from ....guests.config import Section
 from ....guests.options import GuestOptions, parse_options
 from ....guests.values import get_number, get_table
+from ....view.cluster import ClusterView
 from .. import foreign
 from ..options import notes
 from ..options.definition import GuestDefinition, Values
@@ -101,7 +100,7 @@ def read_planned_source(
         if change and change.wanted:
             return change.wanted.values
         return {}
-    config = view.current_configs.get(source.path) or Section()
+    config = view.read_config(source, current=True)
     values = add_formats(definition, parse_guest(definition, vmid, config.settings))
     if change:
         values |= {**change.to_set, **dict.fromkeys(change.to_unset)}
@@ -135,7 +134,7 @@ def _can_read(definition: GuestDefinition, vmid: str, view: ClusterView) -> bool
 def _predict_import(definition: GuestDefinition, values: Values, view: ClusterView) -> Values:
     wanted, source = parse_options(values), get_table(values, "source")
     try:
-        description = view.import_descriptions.get((wanted.node, str(source["volume"]))) or {}
+        description = view.describe_import(wanted.node, str(source["volume"]))
     except ApiError:
         # the check of imports reports it
         return {}

@@ -9,14 +9,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from ....api import guest_locks
 from ....core.changes import Present, Wanted
 from ....core.kinds import TAGS
-from ....guests.cluster_view import ClusterView
-from ....guests.config import Section
-from ....guests.guest import VM, GuestKind
+from ....guests.guest import RESTARTING_LOCKS, VM, GuestKind
 from ....guests.options import parse_options
-from ....guests.values import get_list, get_text
+from ....guests.values import get_list, get_switch, get_text
+from ....view.cluster import ClusterView
 from ..options import lxc_lines, notes
 from ..options.definition import GuestDefinition
 from ..options.tags import select_own_tags
@@ -63,7 +61,7 @@ def list_template_names(kind: GuestKind, items: Sequence[Wanted], view: ClusterV
         if guest.name and guest.is_template:
             names[vmid] = guest.name
         elif not guest.name and not view.is_offline(guest.node):
-            config = view.configs.get(guest.path) or Section()
+            config = view.read_config(guest)
             if config.name and config.is_template:
                 names[vmid] = config.name
     for item in items:
@@ -118,16 +116,16 @@ def _find_reason_not_to_start(item: Wanted, guest: Present, view: ClusterView) -
     state = GuestState.from_row(guest.raw)
     if not is_enforced or state.running or guest.raw.get("template"):
         return None
-    if state.lock in guest_locks.RESTARTING:
+    if state.lock in RESTARTING_LOCKS:
         return f"it is locked ({state.lock})"
-    return view.maintenance.get(state.node)
+    return view.describe_maintenance(state.node)
 
 
 def _settle_tags(item: Wanted, guest: Present | None, view: ClusterView) -> Wanted:
     """Proxmox stores tags in lower case, unless the datacenter options say otherwise."""
     tags = list(get_list(item.values, "tags"))
     lower_case = list(map(str.lower, tags))
-    if tags == lower_case or view.keeps_case_of_tags():
+    if tags == lower_case or get_switch(view.read_option("tag-style"), "case-sensitive"):
         return item
     if guest and tags == select_own_tags(TAGS.read(guest.raw.get("tags", "")) or []):
         # a guest that has the tags as they are written keeps them

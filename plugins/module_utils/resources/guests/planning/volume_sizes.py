@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from ....core.findings import Invalid
 from ....core.parsers import MIB
-from ....guests.cluster_view import ClusterView
 from ....guests.devices import Disk
 from ....guests.guest import CONTAINER, VM, GuestKind
 from ....guests.storage_types import UNITS, rounded_up
 from ....guests.values import get_text
+from ....view.cluster import ClusterView
 from ..options.definition import GuestDefinition, Keys
 from ..slots import is_rounded, number_of_bytes, read_size
 
@@ -32,7 +32,7 @@ def complete_new_volume(definition: GuestDefinition, slot: str, keys: Keys) -> N
         _round_to_mebibytes(keys)
 
 
-def complete_existing_volume(kind: GuestKind, slot: str, keys: Keys, existing: Keys, view: ClusterView) -> None:
+def complete_existing_volume(kind: GuestKind, slot: str, keys: Keys, existing: Keys, view: ClusterView | None) -> None:
     """Raises C(Invalid)."""
     old = Disk.from_keys(slot, existing)
     if kind is VM:
@@ -46,7 +46,7 @@ def complete_existing_volume(kind: GuestKind, slot: str, keys: Keys, existing: K
     if old.size:
         # null is the size that it has
         size = str(keys.setdefault("size", old.size))
-        if is_rounded(old.size, size) or _has_room(kind, old, size, view):
+        if is_rounded(old.size, size) or (view and _has_room(kind, old, size, view)):
             keys["size"] = old.size
         elif number_of_bytes(size) < number_of_bytes(old.size):
             raise Invalid(f"cannot shrink from {old.size} to {size}", path=f"{old.option}.size")

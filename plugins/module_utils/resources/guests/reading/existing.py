@@ -6,18 +6,20 @@
 
 from __future__ import annotations
 
-import contextlib
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import replace
+from collections.abc import Collection, Iterable, Iterator
 
-from ....api import guest_locks
 from ....api.connection import Api
-from ....core.errors import ApiError, ProxmoxError, TaskError, Timeout
+from ....control import settling
+from ....control.tasks import await_tasks
+from ....core.errors import ApiError, Timeout
 from ....core.wait import Deadline
-from ....guests.guest import VM, Guest, GuestKind
+from ....guests.guest import VM, Guest
 from ....guests.values import get_table, get_text
-from .. import located, settling
+from ....view.cluster import ClusterView
+from ....view.guests import require_online
+from ....view.ha import MOVING
+from ....view.tasks import Task
 from ..options import lxc_lines
 from ..options.definition import GuestDefinition, Values
 from .settings import parse_settings
@@ -26,30 +28,16 @@ from .settings import parse_settings
 BUSY = "busy"
 
 
-def list_guest_rows(api: Api, kind: GuestKind) -> list[Mapping[str, object]]:
-    return [row for row in api.get("/cluster/resources", type="vm") if row["type"] == kind.type]
-
-
-def describe_offline_guest(guest: Guest) -> str:
-    return f"{guest.kind.noun} {guest.vmid} is on the node {guest.node}, which is offline"
-
-
-def describe_offline_guests(api: Api, rows: list[Mapping[str, object]]) -> list[str]:
-    return [describe_offline_guest(Guest.from_row(row)) for row in located.offline(api, rows)]
-
-
-def await_tasks(api: Api, upids: Iterable[str]) -> bool:
+def await_or_postpone(api: Api, tasks: Iterable[Task]) -> bool:
     """Return whether the tasks have ended, in whatever way. Only a comparison goes on without them."""
-    have_ended = True
-    for upid in upids:
-        try:
-            with contextlib.suppress(TaskError):
-                api.client.task(upid, api.deadline(api.patience).left)
-        except Timeout:
-            if not api.only_compares:
-                raise
-            have_ended = False
-    return have_ended
+    try:
+        for task in tasks:
+            await_tasks(api, [task], max(api.deadline(api.patience).left, 0.01))
+    except Timeout:
+        if not api.only_compares:
+            raise
+        return False
+    return True
 
 
 def read_guests(
@@ -61,19 +49,16 @@ def read_guests(
     with_lxc_lines: bool = True,
 ) -> Iterator[Values]:
     """Yield a row for each of these guests, or for all that can be read. The raw lines of a container take a call."""
-    rows = []
-    for row in list_guest_rows(api, definition.kind):
-        vmid = get_text(row, "vmid")
-        if vmid not in except_vmids and (vmids is None or vmid in vmids):
-            rows.append(row)
-    offline_rows = located.offline(api, rows)
-    if offline_rows and vmids is not None:
-        problems = "; ".join(describe_offline_guests(api, rows))
-        raise ProxmoxError(f"{problems}. Nothing was changed.", hint="Start the node, or leave its guests out.")
+    view, listed = ClusterView(api), []
+    for guest in view.guests.values():
+        if guest.kind is definition.kind and guest.vmid not in except_vmids and (vmids is None or guest.vmid in vmids):
+            listed.append(guest)
+    if vmids is not None:
+        require_online(view, listed)
     reader = _Reader(api, definition, with_lxc_lines=with_lxc_lines)
-    for row in rows:
-        if row not in offline_rows and (guest := reader.follow_guest(row)):
-            yield guest
+    for guest in listed:
+        if not view.is_offline(guest.node) and (row := reader.follow_guest(guest)):
+            yield row
 
 
 class _Reader:
@@ -86,34 +71,37 @@ class _Reader:
         self._running_by_node: dict[str, set[str]] = {}
         self._starts = Deadline(settling.SECONDS)
 
-    def follow_guest(self, listed: Mapping[str, object]) -> Values | None:
+    def follow_guest(self, listed: Guest) -> Values | None:
         """Read a guest that may have migrated since it was listed. Return None if it has been removed."""
         try:
             return self._read_guest(listed)
         except ApiError as error:
             if "does not exist" not in error.reason:
                 raise
-        for row in list_guest_rows(self._api, self._definition.kind):
-            if row["vmid"] == listed["vmid"] and row["node"] != listed["node"]:
-                self._running_by_node.pop(get_text(row, "node"), None)
-                return self.follow_guest(row)
-        return None
+        guest = ClusterView(self._api).guests.get(listed.vmid, listed)
+        if guest.kind is not listed.kind or guest.node == listed.node:
+            return None
+        self._running_by_node.pop(guest.node, None)
+        return self.follow_guest(guest)
 
-    def _read_guest(self, listed: Mapping[str, object]) -> Values:
-        guest, obstacle = Guest.from_row(listed), ""
-        node, is_running = guest.node, self._is_running(guest)
-        if not is_running and listed.get("hastate") in settling.MOVING:
+    def _read_guest(self, listed: Guest) -> Values:
+        api, guest, obstacle = self._api, listed, ""
+        is_running = self._is_running(guest)
+        if not is_running and guest.ha_state in MOVING:
             try:
-                node, is_running = settling.after_move(self._api, guest.path)
+                guest = settling.until_settled(api, guest, api.deadline(api.patience), started=True)
+                is_running = settling.follow(api, guest)[1].has_process
             except Timeout:
-                if not self._api.only_compares:
+                if not api.only_compares:
                     raise
                 obstacle = "the HA manager is moving it"
-        elif not is_running and settling.will_start(listed):
-            node, is_running = settling.after_start(self._api, guest.path, self._api.deadline(self._starts.left))
-        guest = replace(guest, node=node)
+        elif not is_running and guest.will_ha_start:
+            guest, status = settling.follow(
+                api, settling.until_started_by_ha(api, guest, api.deadline(self._starts.left))
+            )
+            is_running = status.has_process
         row = {BUSY: obstacle, **self._read_settings(guest)}
-        row.update(vmid=guest.vmid, location=node, running=is_running, pool=listed.get("pool"))
+        row.update(vmid=guest.vmid, location=guest.node, running=is_running, pool=listed.pool or None)
         if guest.kind is VM:
             _simplify_memory(row)
             _simplify_boot_order(row)
@@ -123,8 +111,8 @@ class _Reader:
 
     def _is_running(self, guest: Guest) -> bool:
         if guest.node not in self._running_by_node:
-            rows = guest_locks.listed_as_running(self._api.client, guest.node, guest.kind.type)
-            self._running_by_node[guest.node] = {str(row["vmid"]) for row in rows}
+            running = ClusterView(self._api).list_running_on(guest.node, [guest.kind])
+            self._running_by_node[guest.node] = {one.vmid for one in running}
         return guest.vmid in self._running_by_node[guest.node]
 
     def _read_settings(self, guest: Guest) -> Values:
@@ -132,7 +120,7 @@ class _Reader:
         entries = self._api.get(f"{guest.path}/pending")
         is_created = True
         if any(entry["key"] == "lock" and entry.get("value") in ("create", "clone") for entry in entries):
-            is_created = await_tasks(self._api, self._list_creating_tasks(guest))
+            is_created = await_or_postpone(self._api, self._list_creating_tasks(guest))
             entries = self._api.get(f"{guest.path}/pending")
         settings, pending = {}, []
         for entry in entries:
@@ -145,11 +133,11 @@ class _Reader:
             row[BUSY] = "it is still being created"
         return row
 
-    def _list_creating_tasks(self, guest: Guest) -> Iterator[str]:
-        for task in self._api.get(f"/nodes/{guest.node}/tasks", source="active"):
+    def _list_creating_tasks(self, guest: Guest) -> Iterator[Task]:
+        for task in ClusterView(self._api).list_working_tasks(guest.node):
             # the task of a clone has the VMID of its source
-            if not task.get("endtime") and (task["id"] == guest.vmid or task["type"] in ("qmclone", "vzclone")):
-                yield task["upid"]
+            if task.subject == guest.vmid or task.action == "clone":
+                yield task
 
     def _complete_container(self, container: Guest, row: Values) -> None:
         # Proxmox leaves it out for a privileged container

@@ -18,20 +18,21 @@ from dataclasses import dataclass, field
 from http import HTTPStatus
 
 from ....api.connection import Api
+from ....control.ha import await_release
 from ....core.changes import Present
 from ....core.errors import ApiError, Timeout, writing
 from ....core.wait import Deadline
-from ....guests.guest import KINDS
+from ....guests.guest import KINDS, Guest
 from ....guests.options import GuestOptions, parse_options
 from ....guests.values import get_text
 from ....node.files import write
 from ....node.machine import Machine
-from ...backups import gaps
+from ....view.cluster import ClusterView
+from ....view.ha import HA_RESOURCES
+from ....view.replication import JOBS
 from ...replication import copies, runs
-from .. import located
 from ..reading.settings import GuestState
 
-_HA = "/cluster/ha/resources"
 _IPAM = "/cluster/sdn/ipams/pve/status"
 _JOB = ("id", "type", "target", "schedule", "rate", "comment", "disable")
 _MAC = re.compile(r"(?i)(?<==)(?:[0-9a-f]{2}:){5}[0-9a-f]{2}(?=,|$)")
@@ -71,52 +72,44 @@ class Attachments:
     warn: Callable[[str], None]
 
     def read(self, guest: Present) -> Ties:
-        options = parse_options(guest.values)
-        ties = Ties(options.list_mac_addresses(), self._read_pool(), ha=self._read_ha_resource())
+        options, view = parse_options(guest.values), ClusterView(self.api)
+        ties = Ties(options.list_mac_addresses(), view.guests[self.vmid].pool, ha=self._read_ha_resource())
         for slot, nic in options.nics.items():
             ties.filtered[slot] = bool(nic.firewall)
         ties.firewall = (self.machine.read_bytes(self._firewall) or b"").decode("latin-1")
         ties.permissions = [row for row in self.api.get("/access/acl") if row["path"] == f"/vms/{self.vmid}"]
         if self.machine.read("/etc/pve/sdn/subnets.cfg"):
             ties.addresses = [row for row in self.api.get(_IPAM) if _get_mac(row) in map(str.upper, ties.macs.values())]
-        for row in self.api.get(runs.PATH):
-            if str(row["guest"]) == self.vmid and not row.get("remove_job"):
-                ties.replication.append({key: row[key] for key in _JOB if key in row})
+        for job in view.list_jobs(self.vmid):
+            if not job.leaving:
+                ties.replication.append({key: job.settings[key] for key in _JOB if key in job.settings})
         return ties
 
     def list_replicas(self, node: str) -> list[copies.Replica]:
-        jobs = runs.of_guest(self.api, node, int(self.vmid))
-        if not jobs:
-            return []
-        volumes = copies.replicated(gaps.in_force(self.api, self.kind, node, self.vmid))
-        return list(copies.survey(self.api, node, jobs, volumes.values()))
+        return copies.list_replicas(self.api, Guest(self.vmid, KINDS[self.kind], node))
 
     def leave_ha(self) -> None:
         """Remove the resource of a stopped guest, and keep its rules."""
         if not self._read_ha_resource():
             return
         try:
-            self.api.delete(f"{_HA}/{self._sid}", purge=False)
+            self.api.delete(f"{HA_RESOURCES}/{self._sid}", purge=False)
         except ApiError as error:
             # releases without this parameter keep the rules anyway
             if error.status != HTTPStatus.BAD_REQUEST:
                 raise
-            self.api.delete(f"{_HA}/{self._sid}")
+            self.api.delete(f"{HA_RESOURCES}/{self._sid}")
 
     def await_ha(self) -> None:
         """Until the manager has dropped the old resource, it would stop the new guest."""
 
-        def dropped() -> tuple[bool, None]:
-            status = self.api.get("/cluster/ha/status/manager_status").get("manager_status") or {}
-            return self._sid not in (status.get("service_status") or {}), None
-
         # a manager that does not work stops nothing
         with contextlib.suppress(Timeout):
-            Deadline(_HA_SECONDS).until("the HA manager to drop the guest", dropped, interval=2)
+            await_release(self.api, Deadline(_HA_SECONDS), [self._sid])
 
     def leave_replication(self, node: str) -> None:
         """A job fails on a new volume with the name of an old replica, and a failover would start the old data."""
-        jobs = runs.configured(self.api, int(self.vmid))
+        jobs = ClusterView(self.api).list_jobs(self.vmid)
         runs.pause(self.api, [job.id for job in jobs if job.enabled])
         runs.await_idle(self.api, node, [int(self.vmid)], self.api.patience)
         for replica in self.list_replicas(node):
@@ -125,7 +118,7 @@ class Attachments:
             else:
                 for volume in replica.volumes:
                     copies.delete(self.api, replica.job.target, volume)
-            self.api.delete(f"{runs.PATH}/{replica.job.id}", force=True)
+            self.api.delete(f"{JOBS}/{replica.job.id}", force=True)
 
     def restore(self, ties: Ties, guest: Present) -> None:
         """Give a new guest what the removal has dropped."""
@@ -133,7 +126,7 @@ class Attachments:
         self._restore_interfaces(ties, options, GuestState.from_row(guest.raw))
         self._restore_addresses(ties, options)
         self._restore_firewall(ties)
-        if ties.pool and not self._read_pool():
+        if ties.pool and not ClusterView(self.api).guests[self.vmid].pool:
             with self._unless_obsolete(f"its pool {ties.pool}"):
                 self.api.put("/pools", poolid=ties.pool, vms=self.vmid)
         for row in ties.permissions:
@@ -144,11 +137,11 @@ class Attachments:
     def restore_replication(self, ties: Ties, node: str) -> None:
         if not ties.replication:
             return
-        existing = {job.id for job in runs.configured(self.api, int(self.vmid))}
+        existing = {job.id for job in ClusterView(self.api).list_jobs(self.vmid)}
         for job in ties.replication:
             if job["id"] not in existing:
                 with self._unless_obsolete(f"the replication job {job['id']}"):
-                    self.api.post(runs.PATH, **job)
+                    self.api.post(JOBS, **job)
         runs.resume(self.api, [str(job["id"]) for job in ties.replication if not job.get("disable")])
         for text in runs.catch_up(self.api, node, int(self.vmid)):
             self.warn(text)
@@ -163,7 +156,7 @@ class Attachments:
             resource["state"] = "started"
         elif not running and state in ("started", "enabled"):
             resource["state"] = "stopped"
-        self.api.post(_HA, **resource)
+        self.api.post(HA_RESOURCES, **resource)
 
     def _restore_interfaces(self, ties: Ties, options: GuestOptions, state: GuestState) -> None:
         """Proxmox filters no interface without its flag, whatever the guest's firewall says."""
@@ -223,14 +216,9 @@ class Attachments:
                 raise
             self.warn(f"Guest {self.vmid} does not get back {what}: {error.reason}.")
 
-    def _read_pool(self) -> str:
-        return str(located.guests(self.api)[self.vmid].get("pool") or "")
-
     def _read_ha_resource(self) -> Row:
-        for row in self.api.get(_HA):
-            if row["sid"] == self._sid:
-                return {key: value for key, value in row.items() if key not in ("digest", "type", "errors")}
-        return {}
+        row = ClusterView(self.api).ha_resources.get(self._sid, {})
+        return {key: value for key, value in row.items() if key not in ("digest", "type", "errors")}
 
     @property
     def _sid(self) -> str:

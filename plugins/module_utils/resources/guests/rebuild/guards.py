@@ -8,14 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
-from ....api import guest_locks
 from ....core.changes import Present, Wanted
 from ....core.findings import Finding, listed
-from ....guests import volume_users
-from ....guests.cluster_view import ClusterView
+from ....guests.guest import BACKUP_LOCK
 from ....guests.options import parse_options
+from ....view import volume_users
+from ....view.cluster import ClusterView
+from ...new_vmids import NewVmids
 from ...replication.copies import Replica
-from ..checks.settings import advise_on_lock
 from ..options.consent import explain_stale_consent
 from ..options.rebuild_time import OPTION
 from ..reading.settings import GuestState
@@ -38,8 +38,8 @@ def check_old_guest(rebuild: Rebuild, old: Present, allowed: Collection[str]) ->
     if options.protection:
         hint = "First run with protection: false and without rebuild"
         yield item.finding(OPTION, f"the {guest.kind.noun} is protected", hint)
-    if lock not in ("", "suspended", guest_locks.BACKUP):
-        yield item.finding(OPTION, f"the {guest.kind.noun} is locked ({lock})", advise_on_lock(guest.kind, guest.vmid))
+    if lock not in ("", "suspended", BACKUP_LOCK):
+        yield item.finding(OPTION, f"the {guest.kind.noun} is locked ({lock})", guest.advise_on_lock())
 
 
 def check_source(rebuild: Rebuild) -> Iterator[Finding]:
@@ -66,7 +66,7 @@ def check_dependents(
         if replica.kept and replica.volumes:
             problem = f"its replica on {replica.job.target} cannot be deleted, because {replica.kept}"
             yield item.finding(OPTION, problem, f"Repair or remove the replication job {replica.job.id} first")
-    if view.forbids_used_vmids():
+    if NewVmids.read(view).unique:
         problem = "the datacenter option next-id does not allow a VMID that was used before"
         yield item.finding(OPTION, problem, "Turn enforce off first")
 

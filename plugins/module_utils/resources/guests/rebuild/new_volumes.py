@@ -14,11 +14,11 @@ from http import HTTPStatus
 from ....core import units
 from ....core.errors import ApiError
 from ....core.findings import Finding
-from ....guests.cluster_view import ClusterView, Listing
 from ....guests.devices import Disk, find_storage
 from ....guests.options import GuestOptions
-from ....guests.storages import FreeSpace, NodeStorage, StoredVolume
+from ....guests.storages import FreeSpace, NodeStorage
 from ....guests.values import get_number, get_table
+from ....view.cluster import ClusterView
 from ..options.slot_choice import find_actual_slots
 from ..planning.clone_route import CloneRoute
 from ..planning.plan import GuestPlan
@@ -87,7 +87,7 @@ def _list_imported_volumes(plan: GuestPlan, view: ClusterView) -> dict[str, NewV
     if source is None:
         return volumes
     with contextlib.suppress(ApiError):
-        disks = get_table(view.import_descriptions.get((plan.wanted.node, source.volume)) or {}, "disks")
+        disks = get_table(view.describe_import(plan.wanted.node, source.volume), "disks")
         for slot in disks:
             storage = plan.wanted.drives.get(slot, Disk(slot)).storage or source.storage
             volumes[f"disks.{slot}"] = NewVolume(storage, original=get_number(get_table(disks, slot), "size") or 0)
@@ -99,7 +99,7 @@ def _measure_image(view: ClusterView, node: str, disk: Disk) -> NewVolume:
     if not find_storage(image) or ".ova/" in image or image in view.planned.images:
         return volume
     try:
-        stored = view.volumes.get((node, image)) or StoredVolume(image)
+        stored = view.read_volume(node, image)
     except ApiError as error:
         if error.status == HTTPStatus.INTERNAL_SERVER_ERROR and ":import/" in image:
             volume.error = f"cannot read {image} on {node}: {error.reason}"
@@ -121,7 +121,7 @@ def check_storages(
 ) -> Iterator[Finding]:
     """C(space) has what the earlier rebuilds of the run take."""
     guest = rebuild.guest
-    enabled = view.enabled_storages.get(guest.node) or {}
+    enabled = view.read_storages_on(guest.node)
     last_options: dict[str, str] = {}
     for option, volume in volumes.items():
         last_options[volume.storage] = option
@@ -152,7 +152,7 @@ def _check_space(
             needed += volume.data
         elif not volume.is_linked:
             needed += max(volume.size, volume.original)
-    for old in view.listings.get(Listing(storage.node, storage.name, vmid=rebuild.item.key)) or ():
+    for old in view.list_volumes(storage.node, storage.name, vmid=rebuild.item.key):
         if old.id in rebuild.volumes and old.used and not reserves:
             space.release(storage, old.used)
         elif old.id in rebuild.volumes:

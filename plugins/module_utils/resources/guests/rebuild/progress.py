@@ -18,8 +18,8 @@ from ....core.changes import Change, Wanted
 from ....core.effects import Declared
 from ....core.errors import ProxmoxError, Refused
 from ....core.findings import Finding
-from ....guests.cluster_view import ClusterView
 from ....lease.lock import held
+from ....view.cluster import ClusterView
 from ..apply.session import Session
 from ..planning.request import GuestRequest
 from ..records import Records

@@ -9,18 +9,17 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 
-from ....api import guest_locks
 from ....api.connection import Api
 from ....core.changes import Change
 from ....core.findings import Finding
-from ....guests.cluster_view import ClusterView
-from ....guests.config import Section
+from ....guests.guest import BACKUP_LOCK
 from ....guests.options import GuestOptions, parse_options
 from ....guests.storages import FreeSpace
 from ....guests.values import get_text
+from ....view.cluster import ClusterView
+from ....view.replication import Job
 from ...backups.guards import unsaved
-from ...replication.copies import Pools
-from ...replication.job_state import Job
+from ...replication.copies import warn_of_failing_jobs
 from ..options.definition import GuestDefinition, Values
 from ..planning.plan import GuestPlan, plan_change
 from ..planning.request import GuestRequest
@@ -61,7 +60,7 @@ def review_replacements(
         if vmid not in rebuilds:
             continue
         source, lock = _read_clone_source(definition, get_text(creation.goal.values, "clone"), creations, view)
-        if lock not in (None, guest_locks.BACKUP):
+        if lock not in (None, BACKUP_LOCK):
             yield creation.finding("clone", f"its source is locked ({lock})")
         plan, whole = plan_change(definition.kind, creation), parse_options(source | creation.goal.values)
         for finding in _review_replacement(api, view, space, rebuilds[vmid], plan, parse_options(source), whole):
@@ -99,16 +98,16 @@ def _read_clone_source(
     source = view.guests.get(vmid)
     if source is None or source.kind is not definition.kind or view.is_offline(source.node):
         return {}, None
-    settings = (view.current_configs.get(source.path) or Section()).settings
+    settings = view.read_config(source, current=True).settings
     return {**parse_guest(definition, vmid, settings).values, "node": source.node}, settings.get("lock")
 
 
 def _review_replication(
     api: Api, rebuild: Rebuild, plan: GuestPlan, volumes: Mapping[str, new_volumes.NewVolume]
 ) -> Iterator[Finding]:
-    jobs = [Job.of({**row, "guest": plan.vmid}) for row in rebuild.entry.ties.replication]
+    jobs = list(map(Job.of, rebuild.entry.ties.replication))
     storages = {option: volume.storage for option, volume in volumes.items() if volume.is_replicated}
-    for finding in Pools(api).unfit(jobs, storages):
+    for finding in warn_of_failing_jobs(ClusterView(api), jobs, storages):
         yield replace(finding, warning=False)
     for disk in plan.wanted.disks.values():
         if jobs and disk.is_path and new_volumes.is_replicated(disk):

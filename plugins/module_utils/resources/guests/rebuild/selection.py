@@ -7,22 +7,23 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection
 from dataclasses import replace
 from functools import cached_property
 
 from ....api.connection import Api
 from ....core.changes import Present, Wanted, read_present
 from ....core.findings import Finding
-from ....guests import volume_users
 from ....guests.guest import Guest
 from ....guests.options import GuestOptions, parse_options
 from ....guests.values import get_text
+from ....view import volume_users
+from ....view.cluster import ClusterView
+from ....view.tasks import Task
 from ..options.rebuild_time import OPTION, format_time, parse_request, suggest_request
 from ..options.slot_choice import find_actual_slots
 from ..planning.request import GuestRequest
-from ..reading.cluster import read_cluster
-from ..reading.existing import BUSY, await_tasks, read_guests
+from ..reading.existing import BUSY, await_or_postpone, read_guests
 from ..reading.settings import GuestState
 from ..records import Build, Records
 from .attachments import Attachments, Ties
@@ -54,7 +55,9 @@ class Selection:
             return
         entries = {item.key: Entry.read(self._journal, item.key) for item in items if item.key in begun}
         for vmid, entry in entries.items():
-            if entry.node in self._online_nodes and not await_tasks(self._api, self._list_tasks(entry.node, vmid)):
+            if entry.node in self._online_nodes and not await_or_postpone(
+                self._api, self._list_tasks(entry.node, vmid)
+            ):
                 self.busy[vmid] = "a task is working on it"
         vmids = [item.key for item in items]
         rows = read_guests(self._api, self._definition, vmids, with_lxc_lines=self._request.needs_lxc_lines)
@@ -122,7 +125,7 @@ class Selection:
         return int(time.time())
 
     def _begin_rebuild(self, item: Wanted, present: Present) -> Rebuild:
-        guest, old, view = self._locate(present), parse_options(present.values), read_cluster(self._api)
+        guest, old, view = self._locate(present), parse_options(present.values), ClusterView(self._api)
         ties = Attachments(self._api, self._journal.machine, guest.kind.type, guest.vmid, self._warn).read(present)
         _adapt_interfaces(ties, parse_options(item.values), old)
         entry = Entry(
@@ -137,7 +140,7 @@ class Selection:
             request=_get_request(item),
         )
         volumes = volume_users.list_owned_volumes(view, guest)
-        snapshots = list(view.snapshots.get(guest.path) or ())
+        snapshots = view.list_snapshots(guest)
         clones = volume_users.list_linked_clones(view, guest.node, volumes)
         return Rebuild(item, entry, present, volumes=volumes, snapshots=snapshots, clones=clones)
 
@@ -190,23 +193,20 @@ class Selection:
 
     @cached_property
     def _online_nodes(self) -> set[str]:
-        return {row["node"] for row in self._api.get("/nodes") if row["status"] != "offline"}
+        return set(ClusterView(self._api).online_nodes)
 
     def _list_successful_tasks(self, entry: Entry, guest: Guest) -> set[str]:
         """Return the types of the guest's tasks that have succeeded since its rebuild began."""
-        types = set()
+        types: set[str] = set()
         for node in self._online_nodes & {entry.node, guest.node}:
-            tasks = self._api.get(f"/nodes/{node}/tasks", source="all", vmid=guest.vmid, since=entry.since, limit=9999)
-            for task in tasks:
-                if str(task.get("status")).startswith(("OK", "WARNINGS")):
-                    types.add(task["type"])
+            tasks = ClusterView(self._api).list_tasks(node, vmid=guest.vmid, since=entry.since, limit=9999)
+            types.update(task.type for task in tasks if task.has_succeeded)
         return types
 
-    def _list_tasks(self, node: str, vmid: str) -> Iterator[str]:
+    def _list_tasks(self, node: str, vmid: str) -> list[Task]:
         """The task of a killed run goes on. The state tells how it has ended."""
-        for task in self._api.get(f"/nodes/{node}/tasks", source="active", vmid=vmid):
-            if task["type"] in self._definition.workers and not task.get("endtime"):
-                yield task["upid"]
+        tasks = ClusterView(self._api).list_working_tasks(node, vmid=vmid)
+        return [task for task in tasks if task.type in self._definition.workers]
 
 
 def _get_request(item: Wanted) -> int:

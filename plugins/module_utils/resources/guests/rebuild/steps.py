@@ -8,12 +8,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ....api import guest_locks
+from ....control import power, settling
+from ....control.tasks import await_backup
 from ....core.errors import ProxmoxError
 from ....guests.guest import Guest
 from ....guests.options import parse_options
-from .. import settling
-from ..apply import power
 from ..apply.remove import destroy_guest
 from ..apply.session import Session
 from ..options.rebuild_time import parse_request
@@ -28,11 +27,11 @@ def destroy_old_guest(rebuild: Rebuild, attachments: Attachments, journal: Recor
     api, entry = attachments.api, rebuild.entry
     if rebuild.old:
         # the guests before this one may have taken long
-        guest = Guest.from_path(settling.current(api, rebuild.guest.path)[0])
-        guest_locks.await_backup(api, guest.path)
+        guest = settling.follow(api, rebuild.guest)[0]
+        await_backup(api, guest)
         entry.write(journal, guest.vmid)
-        if settling.current(api, guest.path)[1]["status"] == "running":
-            guest = power.stop_guest(api, guest, parse_options(rebuild.old.values).startup.down)
+        if settling.follow(api, guest)[1].has_process:
+            guest = power.stop(api, guest, parse_options(rebuild.old.values).startup.down)
         if guest.node != entry.node:
             raise ProxmoxError(f"it has moved to {guest.node} in the meantime.")
         attachments.leave_ha()
@@ -69,7 +68,7 @@ def finish_new_guest(
         origins.record(item, present)
     options = parse_options(present.values)
     if rebuild.starts and not options.running and not options.template:
-        power.start_guest(session.api, Guest(vmid, session.kind, state.node))
+        power.start_stopped(session.api, Guest(vmid, session.kind, state.node))
     attachments.restore_replication(ties, state.node)
     attachments.restore_ha(ties, running=rebuild.starts)
     journal.drop(vmid)

@@ -9,11 +9,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ....core.errors import ProxmoxError
 from ....core.findings import Finding, missing
-from ....guests.cluster_view import ClusterView, Listing
 from ....guests.devices import find_storage
 from ....guests.guest import VM
 from ....guests.options import GuestOptions, parse_options
+from ....view.cluster import ClusterView
+from ..node_files import NodeFiles
 from ..planning.plan import GuestPlan
 from .journal import Rebuild
 
@@ -28,7 +30,7 @@ def check_bridges(rebuild: Rebuild, plan: GuestPlan, source: GuestOptions, view:
         bridges["source.bridge"] = plan.wanted.source.bridge
     known = {*view.planned.vnets, *_list_bridges(parse_options(rebuild.old.values)).values()}
     if not known.issuperset(bridges.values()):
-        known.update(view.bridges.get(node) or ())
+        known.update(view.read_bridges(node))
     for option, bridge in bridges.items():
         if bridge not in known:
             yield Finding(option, f"{missing('bridge', bridge, known)} on {node}", pending=True)
@@ -44,7 +46,7 @@ def check_snippets(guest: GuestOptions, view: ClusterView) -> Iterator[Finding]:
         for storage, name in re.findall(r"([\w.-]+):snippets/([^,]+)", text):
             if f"{storage} {name}" in view.planned.snippets:
                 continue
-            stored = view.listings.get(Listing(guest.node, storage, "snippets")) or ()
+            stored = view.list_volumes(guest.node, storage, "snippets")
             names = [snippet.id.partition("/")[2] for snippet in stored]
             if name not in names:
                 yield Finding(option, f"{missing('snippet', name, names)} on {guest.node}", pending=True)
@@ -62,15 +64,18 @@ def check_paths(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
 
 
 def _check_path(view: ClusterView, node: str, option: str, path: str) -> Iterator[Finding]:
-    if path.startswith("/") and (error := view.path_errors.get((node, path))):
-        yield Finding(option, error, pending=True)
+    try:
+        if path.startswith("/"):
+            NodeFiles(view.api).work(node, 'stat -L "$1"', path)
+    except ProxmoxError as error:
+        yield Finding(option, error.message.removesuffix("."), pending=True)
 
 
 def check_mappings(guest: GuestOptions, view: ClusterView) -> Iterator[Finding]:
     for slot, device in guest.passthrough.items():
         if not device.mapping or f"{device.mapping_type}:{device.mapping}" in view.planned.mappings:
             continue
-        names = view.mappings.get((guest.node, device.mapping_type)) or ()
+        names = view.list_mappings(guest.node, device.mapping_type)
         key = "mapping"
         if device.option == "virtiofs":
             key = "dirid"

@@ -9,19 +9,9 @@ import pkgutil
 from dataclasses import replace
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.cluster_view import (
-    ClusterView,
-    Listing,
-    Node,
-)
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.config import GuestConfig, Section
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.config import Section
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import CONTAINER, VM, Guest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.options import parse_options
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.storages import (
-    NodeStorage,
-    Storage,
-    StoredVolume,
-)
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import checks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.checks import (
     addresses,
@@ -49,32 +39,49 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
 )
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading.settings import GuestState
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_view import view_of
 
 WEB = Guest("100", VM, "pve1", "web")
 BASE = Guest("900", VM, "pve1", "base", is_template=True)
-VIEW = ClusterView(
-    nodes={"pve1": Node("pve1"), "pve2": Node("pve2"), "pve3": Node("pve3", "offline")},
-    guests={"100": WEB, "900": BASE},
-    storages={
-        "lvm": Storage("lvm", {"type": "lvm", "content": "images"}),
-        "tank": Storage("tank", {"type": "zfspool", "content": "images", "nodes": "pve1"}),
-        "nas": Storage("nas", {"type": "nfs", "content": "images", "shared": 1}),
-    },
-    listed_storages={("pve1", "tank"): NodeStorage("pve1", "tank", "zfspool", ("images",))},
-    maintenance={"pve2": "pve2 is in maintenance"},
-    list_pools=lambda: ["prod"],
-    vmid_objections={"666": "does not allow it"},
-    configs={WEB.path: Section({"name": "web", "net0": "bridge=vmbr0", "ipconfig0": "ip=192.0.2.10/24"})},
-    whole_configs={WEB.path: GuestConfig(Section({"scsi0": "tank:vm-100-disk-0"}))},
-    versions={"pve1": (9, 3, 1), "pve2": (9, 2, 11)},
-    import_descriptions={("pve1", "esxi:on.vmx"): {"warnings": [{"type": "guest-is-running"}]}},
-    listings={
-        Listing("pve1", "local", "iso"): [StoredVolume("local:iso/debian.iso")],
-        Listing("pve1", "tank", "images"): [StoredVolume("tank:vm-110-disk-0", "110")],
-        Listing("pve1", "tank"): [StoredVolume("tank:base-100-disk-0/vm-101-disk-0", "101")],
-    },
-    files={WEB.config_file: "cipassword: swordfish\n", "/etc/subuid": "root:100000:65536\n"},
-)
+ANSWERS = {
+    "resources": [
+        {"type": "node", "node": "pve1", "status": "online"},
+        {"type": "node", "node": "pve2", "status": "online"},
+        {"type": "node", "node": "pve3", "status": "offline"},
+        {"type": "qemu", "node": "pve1", "vmid": 100, "name": "web", "tags": "back-to-pve2"},
+        {"type": "qemu", "node": "pve1", "vmid": 900, "name": "base", "template": 1},
+        {
+            "type": "storage",
+            "node": "pve1",
+            "storage": "tank",
+            "plugintype": "zfspool",
+            "content": "images",
+            "status": "available",
+        },
+    ],
+    "/storage": [
+        {"storage": "lvm", "type": "lvm", "content": "images"},
+        {"storage": "tank", "type": "zfspool", "content": "images", "nodes": "pve1"},
+        {"storage": "nas", "type": "nfs", "content": "images", "shared": 1},
+    ],
+    "/pools": [{"poolid": "prod"}],
+    "/cluster/options": {"next-id": {"enforce": 1, "upper": 600}},
+    "/cluster/replication": [],
+    f"{WEB.path}/config": {"name": "web", "net0": "bridge=vmbr0", "ipconfig0": "ip=192.0.2.10/24"},
+    f"{WEB.path}/pending": [{"key": "scsi0", "value": "tank:vm-100-disk-0"}],
+    f"{WEB.path}/snapshot": [],
+    f"{BASE.path}/feature": {"hasFeature": 1},
+    f"{BASE.path}/status/current": {"status": "stopped"},
+    "/nodes/pve1/version": {"version": "9.3.1"},
+    "/nodes/pve2/version": {"version": "9.2.11"},
+    "/nodes/pve1/storage/esxi/import-metadata?volume=on.vmx": {"warnings": [{"type": "guest-is-running"}]},
+    "/nodes/pve1/storage/esxi/import-metadata": {},
+    "/nodes/pve1/storage/local/content?content=iso": [{"volid": "local:iso/debian.iso"}],
+    "/nodes/pve1/storage/tank/content?content=images": [{"volid": "tank:vm-110-disk-0", "vmid": 110}],
+    "/nodes/pve1/storage/tank/content?": [{"volid": "tank:base-100-disk-0/vm-101-disk-0", "vmid": 101}],
+}
+FILES = {WEB.config_file: "cipassword: swordfish\n", "/etc/subuid": "root:100000:65536\n"}
+VIEW = view_of(ANSWERS, FILES, version=(9, 3, 1))
 DRIVE = {"media": "cloudinit", "storage": "tank"}
 ON_TANK = {"disks": {"scsi0": {"storage": "tank"}}}
 ON_NAS = {"disks": {"scsi0": {"storage": "nas"}}}
@@ -195,7 +202,7 @@ CASES = [
         update(ON_NAS, ON_TANK, devices=Section({"scsi0": "nas:100/vm-100-disk-0.raw"})),
     ),
     (new_guests.check_namesakes, [()], [new(name="web", unique_name=True)], "already exists", [new(name="web")]),
-    (new_guests.check_vmid_range, [], new("666"), "next-id does not allow it", new()),
+    (new_guests.check_vmid_range, [], new("666"), "next-id only allows new VMIDs from 100 to 599", new()),
     (new_guests.check_free_vmid, [], new("100"), "already used by the VM web", new()),
     (new_guests.check_node, [], new(node="pve2"), "in maintenance", new()),
     (
@@ -277,6 +284,7 @@ CASES = [
         "no storage `gone`",
         clone(ON_NAS, disks={"scsi0": {"storage": "gone"}}, create_only=["disks.scsi0.storage"]),
     ),
+    (storage_names.check_storages_of_node, [], new(node="pve2", **ON_TANK), "not available on pve2", new(**ON_TANK)),
     (storage_names.check_storages_on_debian, [], new(**ON_TANK), "take VMs: local", new(storage="local")),
     (stray_volumes.check_stray_volumes, [()], new(**ON_TANK), "tank:vm-110-disk-0 on pve1", new("111", **ON_TANK)),
     (unused_options.check_unused_options, [], new(full=True), "not a clone", new(full=True, clone=900)),

@@ -9,24 +9,23 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.datasets.users import list_host_paths
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import devices, volume_users
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.cluster_view import ClusterView
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import devices
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.config import GuestConfig, Section
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import VM, Guest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.recovery import Recovery
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss.copies import list_data_disks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import attached, guest_references
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups import gaps
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups.saved import Saved
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import rollback
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.actions import Named
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.migration import Cluster
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.migration_plan import Migration
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations.equipment import Equipment
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.space import Layout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view import volume_users
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_view import view_of
 
 VOLUME = "bulk:vm-100-disk-1"
 ROW = {"vmid": 100, "type": "qemu", "node": "pve1", "name": "web"}
@@ -70,27 +69,26 @@ def list_blind_readers(slot, text):
         "/cluster/replication": [],
         "/storage": [{"storage": "bulk", "type": "zfspool"}],
         "/nodes/pve1/qemu/100/config": settings,
+        "/nodes/pve1/qemu/100/pending": [{"key": slot, "value": text}],
+        "/nodes/pve1/qemu/100/status/current": {"status": "stopped"},
     }
-    api = SimpleNamespace(get=lambda path, **_params: answers[path])
     guest = Guest("100", VM, "pve1")
-    view = ClusterView(
-        guests={"100": guest}, whole_configs={guest.path: GuestConfig.from_file(file)}, files={guest.config_file: file}
-    )
+    view = view_of(answers, {guest.config_file: file})
+    api = view.api
     left_out = Saved.of("qemu", {slot: f"{text},backup=0"})
     backup = Saved("qemu", f"{file}#qmdump#map:{slot}:drive-{slot}:bulk:raw:\n")
-    recovery = Recovery(api, SimpleNamespace(read=lambda _path: file, hostname="pve2"))
     sees = {
         "removal": volume_users.list_owned_volumes(view, guest) == [VOLUME],
         "removal of another guest": [use.location for use in volume_users.list_volume_uses(view)] == [VOLUME],
         "storage removal": "bulk" in guest_references.find_users(api, ["bulk"], guest_references.list_storages),
         "firewall": [one.storages for one in attached.read(api)] == [{"bulk"}],
         "failover": [one.storage for one in Equipment(Section(settings)).list_volumes()] == ["bulk"],
-        "migration": Cluster(api).left_behind(Named(api, {"node": "pve2"}, ROW)) == ["bulk"],
+        "migration": Migration(view, None, guest, "pve2").copied_storages == ["bulk"],
         "rollback": rollback._volumes(settings) == {VOLUME},
         "backup gaps": [one.storage for one in gaps.left_out(left_out)] == ["bulk"],
         "restore": Layout.of(backup, {}).storages == ["bulk"],
         "datasets": list_host_paths(file.replace(VOLUME, "/bulk/disk.raw")) == ["/bulk/disk.raw"],
-        "node recovery": "has disks on bulk" in str(list(recovery.place(ROW))),
+        "node recovery": list(list_data_disks(view.read_settings(guest))) == [slot],
     }
     return [reader for reader, has_seen in sees.items() if not has_seen]
 

@@ -7,14 +7,11 @@
 from dataclasses import replace
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Present, Wanted
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.cluster_view import ClusterView, Listing
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import VM, Guest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.options import GuestOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.storages import (
     FreeSpace,
-    NodeStorage,
-    Storage,
-    StoredVolume,
 )
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.planning.plan import GuestPlan
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild import (
@@ -24,21 +21,23 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
 )
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild.attachments import Ties
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild.journal import Entry, Rebuild
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_view import view_of
 
 GIB = 2**30
 VOLUME = "lvm:vm-100-disk-0"
 OTHER = Guest("101", VM, "pve1", "db")
 OLD = Present("100", None, {"name": "web", "networks": {"net0": {"bridge": "vmbr0"}}}, {"location": "pve1"})
-VIEW = ClusterView(
-    guests={"101": OTHER},
-    storages={"lvm": Storage("lvm", {"type": "lvm"})},
-    enabled_storages={"pve1": {"lvm": NodeStorage("pve1", "lvm", content=("images",), total=9 * GIB, free=GIB)}},
-    listings={Listing("pve1", "lvm", vmid="100"): [StoredVolume(VOLUME, size=4 * GIB)]},
-    volumes={("pve1", "local:import/os.qcow2"): StoredVolume("local:import/os.qcow2", size=2 * GIB)},
-    path_errors={("pve1", "/dev/gone"): "No such file"},
-    mappings={("pve1", "pci"): ["gpu"]},
-    files={OTHER.config_file: f"scsi1: {VOLUME}\n"},
-)
+ANSWERS = {
+    "resources": [{"type": "qemu", "node": "pve1", "vmid": 101, "name": "db"}],
+    "/storage": [{"storage": "lvm", "type": "lvm"}],
+    "/cluster/mapping/pci": [{"id": "gpu", "map": ["node=pve1,path=0000:01:00"]}],
+    "/nodes/pve1/network": [],
+    "/nodes/pve1/storage": [{"storage": "lvm", "content": "images", "active": 1, "total": 9 * GIB, "avail": GIB}],
+    "/nodes/pve1/storage/lvm/content?vmid=100": [{"volid": VOLUME, "size": 4 * GIB}],
+    "/nodes/pve1/storage/local/content": [],
+    "/nodes/pve1/storage/local/content/local:import/os.qcow2": {"size": 2 * GIB},
+}
+VIEW = view_of(ANSWERS, {OTHER.config_file: f"scsi1: {VOLUME}\n"})
 
 
 def rebuild(**values):
@@ -99,7 +98,12 @@ def test_only_a_new_bridge_has_to_exist():
     assert ("no bridge `vmbr9`" in check("vmbr9"), check("vmbr0")) == (True, "")
 
 
-def test_node_has_the_snippets_paths_and_mappings():
+def test_node_has_the_snippets_paths_and_mappings(monkeypatch):
+    def stat(_files, _node, _script, path):
+        if path == "/dev/gone":
+            raise ProxmoxError("No such file.")
+
+    monkeypatch.setattr(supplies.NodeFiles, "work", stat)
     guest = rebuild(
         hookscript="local:snippets/up.pl", pci={"hostpci0": {"mapping": "gpu"}, "hostpci1": {"mapping": "nic"}}
     )

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -25,6 +26,8 @@ def find_users(api, names, references):
 
 
 class Api:
+    client = SimpleNamespace(runs_on=lambda _node: False)
+
     def __init__(self, config: Any) -> None:
         self.config = config
 

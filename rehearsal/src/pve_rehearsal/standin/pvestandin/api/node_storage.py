@@ -48,7 +48,7 @@ def _shown(ctx: Context, params: dict[str, Any], sections: Sections, name: str) 
 
 def _entry(sections: Sections, name: str, *, formats: bool = False) -> dict[str, Any]:
     section = sections.ids[name]
-    entry = {**probe.information(name, section), "storage": name}
+    entry = {**_information(name, section), "storage": name}
     if entry["total"]:
         entry["used_fraction"] = entry["used"] / entry["total"]
     if formats and entry["enabled"]:
@@ -82,8 +82,11 @@ def status(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     sections = config.read()
     if params["storage"] not in sections.ids:
         raise bad_parameters({"storage": "No such storage."})
-    section = sections.ids[params["storage"]]
-    found = probe.information(params["storage"], section)
+    return _information(params["storage"], sections.ids[params["storage"]])
+
+
+def _information(name: str, section: dict[str, Any]) -> dict[str, Any]:
+    found = probe.information(name, section)
     if not paths.is_machine() and section["type"] in ("lvm", "lvmthin", "rbd", "zfspool"):
         # in a directory, their volumes are only records, which they always take
         found["active"] = found["enabled"]

@@ -13,18 +13,19 @@ from functools import partial
 from ..ceph.connection import Ceph
 from ..cluster import qdevice
 from ..cluster.membership import corosync_status
+from ..control import ha
 from ..core import wording
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
 from ..core.history import recording
+from ..core.wait import despite_lost_answers
 from ..guests.guest import Guest
 from ..maintenance.removal import Removal
-from . import ha_guests
-from .ha_guests import RESOURCES
-from .ledger import Ledger, despite_lost_answers
-from .parking import FOLDER, Parking
+from ..view.ha import HA_RESOURCES
+from .config_stash import FOLDER, ConfigStash
+from .ledger import Ledger
+from .outage import Outage
 from .rescue import LEAVE_TO_HA, STAY, Rescue
-from .scene import Scene, sid_of
 
 
 def _refuse(findings: Iterable[Finding]) -> None:
@@ -33,12 +34,12 @@ def _refuse(findings: Iterable[Finding]) -> None:
         raise ProxmoxError(f"The removal is refused: {'. '.join(problems)}.", problems=problems)
 
 
-class Farewell:
+class NodeRemoval:
     """C(rescues): what has become of the guests, or will in a preview."""
 
-    def __init__(self, scene: Scene, ledger: Ledger, ceph: Ceph | None, rescues: Sequence[Rescue]) -> None:
-        self._scene, self._ledger, self._ceph, self._rescues = scene, ledger, ceph, rescues
-        self._nodes = list(scene.request.remove)
+    def __init__(self, outage: Outage, ledger: Ledger, ceph: Ceph | None, rescues: Sequence[Rescue]) -> None:
+        self._outage, self._ledger, self._ceph, self._rescues = outage, ledger, ceph, rescues
+        self._nodes = list(outage.request.remove)
         self._hopeless = [one.guest for one in rescues if one.is_hopeless and self._has_left_behind(one.guest)]
 
     def _has_left_behind(self, guest: Guest) -> bool:
@@ -50,7 +51,7 @@ class Farewell:
         """Return the guests that outlast the removal. In a preview, those that HA has yet to move have no node."""
         planned = {rescue.guest.vmid: rescue.node for rescue in self._rescues}
         found: list[dict[str, object]] = []
-        for guest in self._scene.guests.values():
+        for guest in self._outage.guests.values():
             node = planned.get(guest.vmid, guest.node)
             if guest.vmid not in {one.vmid for one in self._hopeless}:
                 found.append(
@@ -60,7 +61,7 @@ class Farewell:
 
     def _prepare(self, node: str) -> Removal:
         options = {"name": node, "recover": [], "ceph": True}
-        removal = Removal(self._scene.api, self._scene.machine, self._ceph, options, others=self._nodes)
+        removal = Removal(self._outage.api, self._outage.machine, self._ceph, options, others=self._nodes)
         removal.guests = []
         removal.places |= {int(rescue.guest.vmid): rescue.node for rescue in self._rescues}
         return removal
@@ -71,7 +72,7 @@ class Farewell:
         if titles := [one.guest.title for one in rescues if not one.is_hopeless]:
             yield Finding("remove", f"{listed(titles)} can still be recovered, and would be lost with the node")
 
-    def run(self, parking: Parking) -> None:
+    def run(self, stash: ConfigStash) -> None:
         ledger = self._ledger
         removals = [removal for removal in map(self._prepare, self._nodes) if removal.is_due]
         findings = [*self._list_remaining_guests(), *(one for removal in removals for one in removal.dependents())]
@@ -81,7 +82,7 @@ class Farewell:
         else:
             _refuse(findings)
         ledger.findings += [one for one in findings if one.warning]
-        self._give_up_guests(parking)
+        self._give_up_guests(stash)
         for removal in removals:
             if not ledger.is_preview:
                 recording.announce(f"remove node {removal.node}")
@@ -95,24 +96,24 @@ class Farewell:
         _refuse(removal.dependents())
         removal.apply()
 
-    def _give_up_guests(self, parking: Parking) -> None:
+    def _give_up_guests(self, stash: ConfigStash) -> None:
         for guest in self._hopeless:
             values = {"action": "give up", "vmid": int(guest.vmid), "name": guest.name}
             change = wording.guest(values, "give up", place=f"and keep its configuration in {FOLDER}")
-            self._ledger.make(change, partial(self._give_up, guest, parking))
+            self._ledger.make(change, partial(self._give_up, guest, stash))
 
-    def _give_up(self, guest: Guest, parking: Parking) -> None:
-        if any(row["sid"] == sid_of(guest) for row in self._scene.api.get(RESOURCES)):
-            ha_guests.take(self._scene.api, self._scene.ha, sid_of(guest))
-            self._scene.api.delete(f"{RESOURCES}/{sid_of(guest)}")
-        parking.archive(guest.vmid, guest.config_file)
+    def _give_up(self, guest: Guest, stash: ConfigStash) -> None:
+        if guest.sid in self._outage.view.fresh().ha_resources:
+            ha.take(self._outage.api, guest.sid)
+            self._outage.api.delete(f"{HA_RESOURCES}/{guest.sid}")
+        stash.archive(guest.vmid, guest.config_file)
 
     def _remove_qdevice(self) -> None:
         """A single node needs none, and would lose its quorum with it."""
-        machine = self._scene.machine
+        machine = self._outage.machine
         device = (corosync_status(machine)[1] or {}).get("qdevice")
-        is_alone = len(self._scene.list_hosts()) == 1 and not self._scene.list_absent_nodes()
+        is_alone = len(self._outage.list_hosts()) == 1 and not self._outage.list_absent_nodes()
         if device and is_alone:
             self._ledger.make(
-                wording.item("remove", "the QDevice"), partial(qdevice.remove, machine, self._scene.request.timeout)
+                wording.item("remove", "the QDevice"), partial(qdevice.remove, machine, self._outage.request.timeout)
             )

@@ -8,15 +8,17 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection
 from typing import Any
 
-from ..core.errors import ProxmoxError
-from ..core.grouping import Sentence, lines
-from ..node.commands import Cli, Command
-from ..node.machine import Machine
-from .client import Client
-from .guest_locks import listed_as_running
+from ...api.client import Client
+from ...api.connection import Api
+from ...core.errors import ProxmoxError
+from ...core.grouping import Sentence, lines
+from ...guests.guest import KINDS, VM
+from ...node.commands import Cli, Command
+from ...node.machine import Machine
+from ...view.cluster import ClusterView
 
 FILE = "/etc/ssh/ssh_host_ed25519_key.pub"
 # What 'pct exec' runs (PVE/CLI/pct.pm), without the time that this takes to start
@@ -28,10 +30,13 @@ def read(
 ) -> dict[str, Any]:
     """Of those that run on this node. The key is None if a guest does not reveal it."""
     keys, warnings = [], []
-    for vmid, kind in _running(machine, client, node, vmids):
+    for guest in ClusterView(Api(client)).list_running_on(node, map(KINDS.__getitem__, _kinds(machine, node, vmids))):
+        vmid = int(guest.vmid)
+        if vmid not in vmids:
+            continue
         found = None
         try:
-            text = _of_vm(client, node, vmid) if kind == "qemu" else _of_container(machine.cli, vmid)
+            text = _of_vm(client, node, vmid) if guest.kind is VM else _of_container(machine.cli, vmid)
             found = re.match(r"ssh-ed25519 [A-Za-z0-9+/]+=*", text)
         except ProxmoxError as error:
             reason = str(error).rstrip(".")
@@ -41,13 +46,6 @@ def read(
     for line in lines(warnings):
         warn(line)
     return {"guest_keys": keys}
-
-
-def _running(machine: Machine, client: Client, node: str, vmids: Collection[int]) -> Iterator[tuple[int, str]]:
-    for kind in _kinds(machine, node, vmids):
-        for row in listed_as_running(client, node, kind):
-            if int(row["vmid"]) in vmids:
-                yield int(row["vmid"]), kind
 
 
 def _kinds(machine: Machine, node: str, vmids: Collection[int]) -> list[str]:

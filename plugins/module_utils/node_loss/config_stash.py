@@ -26,7 +26,7 @@ from .rescue import Rescue
 FOLDER = "/etc/pve/priv/baremetal-proxmox-lost-guests"
 
 
-class Parking:
+class ConfigStash:
     def __init__(self, ledger: Ledger, session: Session) -> None:
         self._ledger, self._session, self._machine = ledger, session, ledger.machine
 

@@ -6,37 +6,48 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from math import inf
 
 from ..core.errors import ProxmoxError
 from ..core.findings import Invalid, listed
-from ..guests.guest import VM, Guest
+from ..guests.guest import Guest
+from ..guests.needs import Needs
 from ..lease.losses import Affected
-from ..maintenance import homes
 from ..resources.backups.catalog import Backup, Catalog, reason
 from ..resources.backups.saved import Saved
+from ..resources.new_vmids import NewVmids
 from ..restores.space import Layout, Space
+from ..view.fit import Obstacle, list_obstacles
 from . import backups
 from .copies import BACKUP, DISK, REPLICA, Copies, Copy, list_data_disks
-from .scene import Scene
+from .outage import Outage
 
 
 @dataclass
-class Offer:
-    """What a guest would have on one node. C(obstacles): why it cannot go there. C(is_barred): they will not go away."""
+class Candidate:
+    """What a guest would have on one node. C(obstacles): why it cannot go there. C(is_barred): they will not go away.
+
+    C(doubts) keep it down unless the user names it. C(drawbacks) only make another node the better choice.
+    """
 
     node: str
     sources: dict[str, Copy] = field(default_factory=dict)
     lost: list[str] = field(default_factory=list)
     obstacles: list[str] = field(default_factory=list)
     doubts: list[str] = field(default_factory=list)
+    drawbacks: list[Obstacle] = field(default_factory=list)
     is_barred: bool = False
 
     @property
     def rank(self) -> tuple[int, list[float]]:
         return -len(self.lost), sorted(copy.time for copy in self.sources.values())
+
+    @property
+    def burden(self) -> tuple[int, int, int]:
+        return len(self.doubts), sum(obstacle.is_certain for obstacle in self.drawbacks), len(self.drawbacks)
 
     @property
     def may_become_usable(self) -> bool:
@@ -51,24 +62,25 @@ class Offer:
         return any(copy.kind == BACKUP for copy in self.sources.values())
 
 
-class Offers:
+class Candidates:
     """C(all): those of the nodes that can take guests. C(doubts): why a node may have a copy, but cannot tell."""
 
     def __init__(
-        self, scene: Scene, copies: Copies, catalog: Catalog, space: Space, guest: Guest, affected: Affected | None
+        self, outage: Outage, copies: Copies, catalog: Catalog, space: Space, guest: Guest, affected: Affected | None
     ) -> None:
-        self._scene, self._view, self._copies, self._catalog, self._space = scene, scene.view, copies, catalog, space
-        self._guest, self._config, self._affected = guest, scene.settings(guest), affected or Affected("")
+        self._outage, self._view, self._copies, self._catalog, self._space = outage, outage.view, copies, catalog, space
+        self._guest, self._config, self._affected = guest, outage.view.read_settings(guest), affected or Affected("")
         self._disks = list_data_disks(self._config)
         self.doubts: list[str] = []
         self.choice = self._choose_backup()
-        self.all = [offer for node in scene.list_hosts() for offer in self._list_offers(node)]
-        self.best = max(self.all, key=lambda offer: (offer.rank, not offer.obstacles))
-        for node in scene.list_absent_nodes():
+        self.needs = self._list_needs()
+        self.all = [candidate for node in outage.list_hosts() for candidate in self._list_candidates(node)]
+        self.best = max(self.all, key=lambda candidate: (candidate.rank, not candidate.obstacles))
+        for node in outage.list_absent_nodes():
             if node not in self._affected.outdated:
                 self._find_copies(node)
 
-    def list_doubts(self, chosen: Offer) -> list[str]:
+    def list_doubts(self, chosen: Candidate) -> list[str]:
         """Return why the user may prefer to wait."""
         oldest = min((copy.time for copy in chosen.sources.values()), default=inf)
         doubts = [*self.doubts, *self.choice.list_doubts(oldest), *chosen.doubts]
@@ -80,15 +92,16 @@ class Offers:
         if not set(needed).isdisjoint(self.choice.match.unclear):
             slots = listed(self.choice.match.unclear)
             doubts.append(f"{slots} may have changed places since the backup, whose slots would count")
-        if chosen.needs_backup and (objection := self._scene.new_vmids.objection(int(self._guest.vmid))):
+        if chosen.needs_backup and (objection := NewVmids.read(self._view).objection(int(self._guest.vmid))):
             doubts.append(f"The datacenter option next-id {objection}. Turn its setting enforce off for the restore")
         return doubts
 
     def _choose_backup(self) -> backups.Choice:
-        if all(self._view.get_storage(disk.storage).is_shared for disk in self._disks.values()):
+        is_shared = all(self._view.get_storage(disk.storage).is_shared for disk in self._disks.values())
+        if is_shared or self._outage.request.only_moves:
             return backups.Choice()
-        own = Saved(self._guest.kind.type, self._scene.text(self._guest))
-        return backups.choose(self._catalog, int(self._guest.vmid), own, self._scene.request.nodes)
+        own = Saved(self._guest.kind.type, self._view.read_file(self._guest))
+        return backups.choose(self._catalog, int(self._guest.vmid), own, self._outage.request.nodes)
 
     def _find_copies(self, node: str) -> dict[str, Copy]:
         found = {}
@@ -100,76 +113,90 @@ class Offers:
                 found[slot] = copy
         return found
 
-    def _list_offers(self, node: str) -> Iterator[Offer]:
+    def _list_candidates(self, node: str) -> Iterator[Candidate]:
         """A restore writes all disks of its backup. If that is impossible, the guest may do without."""
         copies, backup = self._find_copies(node), self.choice.backup
-        plain, restored = self._make_offer(node, copies, None), self._make_offer(node, copies, backup)
+        plain, restored = self._make_candidate(node, copies, None), self._make_candidate(node, copies, backup)
         if not (backup and restored.needs_backup):
             yield plain
             return
         if self._view.is_online(node):
             restored.obstacles += self._list_restore_obstacles(node, backup)
-            if not (restored.obstacles or self._scene.reviving_storages):
+            if not (restored.obstacles or self._outage.reviving_storages):
                 restored = self._without_missing_volumes(restored, copies, backup)
         yield restored
         if restored.obstacles and all(self._disks[slot].is_firmware_state for slot in plain.lost):
             yield plain
 
-    def _without_missing_volumes(self, offer: Offer, copies: dict[str, Copy], backup: Backup) -> Offer:
+    def _without_missing_volumes(self, candidate: Candidate, copies: dict[str, Copy], backup: Backup) -> Candidate:
         """A volume on a shared storage is taken for granted, unless the restore could put an older one in its place."""
         shared = {}
         for slot, copy in copies.items():
             if copy.kind == DISK and self._view.get_storage(self._disks[slot].storage).is_shared:
                 shared[slot] = self._disks[slot]
         try:
-            missing = self._copies.list_missing(self._guest, offer.node, shared)
+            missing = self._copies.list_missing(self._guest, candidate.node, shared)
         except ProxmoxError as error:
-            return replace(offer, obstacles=[f"{offer.node} cannot list its shared volumes: {reason(error)}"])
+            return replace(candidate, obstacles=[f"{candidate.node} cannot list its shared volumes: {reason(error)}"])
         if not missing:
-            return offer
-        offer = self._make_offer(offer.node, {slot: copies[slot] for slot in copies if slot not in missing}, backup)
-        offer.doubts += [f"{shared[slot].volume} is missing on its storage" for slot in missing]
-        return offer
+            return candidate
+        candidate = self._make_candidate(
+            candidate.node, {slot: copies[slot] for slot in copies if slot not in missing}, backup
+        )
+        candidate.doubts += [f"{shared[slot].volume} is missing on its storage" for slot in missing]
+        return candidate
 
-    def _make_offer(self, node: str, copies: dict[str, Copy], backup: Backup | None) -> Offer:
-        offer = Offer(node)
+    def _make_candidate(self, node: str, copies: dict[str, Copy], backup: Backup | None) -> Candidate:
+        candidate = Candidate(node)
         for slot in self._disks:
             found = [copies[slot]] if slot in copies else []
             if backup and slot in self.choice.match.slots:
                 found.append(Copy(BACKUP, backup.time))
             if found:
-                offer.sources[slot] = max(found, key=lambda copy: copy.time)
+                candidate.sources[slot] = max(found, key=lambda copy: copy.time)
             else:
-                offer.lost.append(slot)
+                candidate.lost.append(slot)
         if self._view.is_online(node):
-            bars = list(self._list_bars(node))
-            offer.obstacles, offer.is_barred = [*bars, *self._list_obstacles(node)], bool(bars)
-        return offer
+            self._judge(candidate)
+        return candidate
 
-    def _list_bars(self, node: str) -> Iterator[str]:
-        guest = self._guest
-        if node != guest.node and (bound := list(homes.list_bound_slots(self._config))):
-            yield f"{listed(bound)} would be another disk, directory or device. Remove that from {guest.config_file}"
-        if guest.kind is VM and 0 < self._view.nodes[node].memory < self._config.memory:
-            yield f"{node} lacks the memory"
-        if rule := self._scene.find_forbidding_rule(guest, node):
-            yield f"{rule} does not allow {node}"
+    def _list_needs(self) -> Needs:
+        """Its local volumes are the business of C(Copies), and of the restore if it has one."""
+        needs = Needs.of_config(self._guest, self._config)
+        shared = {name for name in needs.storages if self._view.get_storage(name).is_shared}
+        needs = replace(
+            needs, storages=shared - self._outage.reviving_storages, starts=not self._outage.request.only_moves
+        )
+        if backup := self.choice.backup:
+            saved = self._catalog.saved(backup)
+            with contextlib.suppress(Invalid):
+                return replace(
+                    needs, space=self._space.measure(backup, saved, Layout.of(saved, self._outage.request.storages))
+                )
+        return needs
 
-    def _list_obstacles(self, node: str) -> Iterator[str]:
-        config = self._config
-        lacking = list(homes.list_missing_devices(self._view, node, config))
-        for storage in sorted(homes.list_shared_storages(self._view, config) - self._scene.reviving_storages):
-            if not homes.has_storage(self._view, node, storage):
-                lacking.append(f"the storage {storage}")
-        if lacking:
-            yield f"{node} lacks {listed(lacking)}"
-        if node in self._view.maintenance:
-            yield self._view.maintenance[node]
+    def _judge(self, candidate: Candidate) -> None:
+        ignored = ["newer data"] if candidate.needs_backup else ["newer data", "space"]
+        for obstacle in list_obstacles(self._view, self.needs, candidate.node, ignored):
+            text = str(obstacle.as_finding())
+            if self._outage.request.only_moves:
+                is_blocking = obstacle.is_certain and obstacle.kind in ("path", "storage")
+            else:
+                # on a node that is online, the user can add a snippet, or take it out of the guest
+                is_blocking = obstacle.kind == "memory" or (obstacle.is_certain and obstacle.kind != "snippet")
+            if is_blocking:
+                candidate.obstacles.append(text)
+                candidate.is_barred |= obstacle.kind in ("path", "memory", "HA rule")
+            elif obstacle.kind == "space":
+                candidate.doubts.append(text[0].upper() + text[1:])
+            else:
+                candidate.drawbacks.append(obstacle)
 
     def _list_restore_obstacles(self, node: str, backup: Backup) -> list[str]:
         saved = self._catalog.saved(backup)
         try:
-            findings = self._space.findings(node, backup, saved, Layout.of(saved, self._scene.request.storages))
-            return [str(finding) for finding in findings if not finding.warning]
+            return list(
+                map(str, self._space.findings(node, backup, saved, Layout.of(saved, self._outage.request.storages)))
+            )
         except Invalid as error:
             return [str(error.finding)]

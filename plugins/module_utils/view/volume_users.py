@@ -14,11 +14,10 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 
-from .cluster_view import ClusterView, Listing
-from .config import GuestConfig
-from .devices import Disk, find_storage
-from .guest import Guest
-from .volume_id import VolumeId
+from ..guests.devices import Disk, find_storage
+from ..guests.guest import Guest
+from ..guests.volume_id import VolumeId
+from .cluster import ClusterView
 
 DETACH_HINT = "Detach the volume there first, or reassign it to that guest"
 
@@ -63,7 +62,7 @@ class DoomedVolumes:
 
 def list_owned_volumes(view: ClusterView, guest: Guest) -> list[str]:
     """Return the volume IDs that a guest owns, including unused and pending ones."""
-    config = view.whole_configs.get(guest.path) or GuestConfig()
+    config = view.read_whole_config(guest)
     volumes = set()
     for section in (config.current, config.pending):
         for disk in (section.disks_with_memory_state | section.unused_disks).values():
@@ -79,7 +78,7 @@ def _is_owned(view: ClusterView, guest: Guest, disk: Disk) -> bool:
     if not (disk.storage and disk.holds_data):
         return False
     # the plugins of other vendors have their own names for volumes
-    stored = view.find_volumes(Listing(guest.node, disk.storage, vmid=guest.vmid))
+    stored = view.find_volumes(guest.node, disk.storage, vmid=guest.vmid)
     return any(found.id == disk.volume for found in stored)
 
 
@@ -113,7 +112,7 @@ def list_linked_clones(view: ClusterView, node: str, volumes: Iterable[str]) -> 
         base = VolumeId.parse(text)
         if not (base and base.is_base):
             continue
-        for stored in view.find_volumes(Listing(node, base.storage)):
+        for stored in view.find_volumes(node, base.storage):
             if stored.id.startswith(f"{text}/"):
                 clones.add(stored.vmid)
     return sorted(clones, key=int)

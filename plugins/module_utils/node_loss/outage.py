@@ -1,0 +1,113 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the user asks for, and the cluster at one moment of a recovery."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+
+from ..cluster.membership import read_membership
+from ..guests.guest import Guest
+from ..lease.record import Record
+from ..view.cluster import ClusterView
+from ..view.ha import HaService
+from ..view.replication import Job
+
+
+@dataclass(frozen=True)
+class Request:
+    """The options of M(baremetal.proxmox.node_recover). C(is_rejoining): the nodes have a new boot disk.
+
+    C(only_moves): for M(baremetal.proxmox.node_remove), which neither restores nor starts a guest.
+    """
+
+    nodes: Sequence[str]
+    guests: Collection[str] = ()
+    exclude: Collection[str] = ()
+    running: Collection[str] = ()
+    addresses: Collection[str] = ()
+    ignore_addresses: Collection[str] = ()
+    surviving_storages: Collection[str] = ()
+    storages: Mapping[str, str] = field(default_factory=dict)
+    remove: Collection[str] = ()
+    is_rejoining: bool = False
+    only_moves: bool = False
+    workers: int = 4
+    timeout: int = 600
+
+    def names(self, guest: Guest) -> bool:
+        return guest.vmid in self.guests or guest.name in self.guests
+
+    def selects(self, guest: Guest) -> bool:
+        is_excluded = guest.vmid in self.exclude or guest.name in self.exclude
+        return not is_excluded and (self.names(guest) or not self.guests)
+
+
+class Outage:
+    """C(reviving_storages): those that only work after a repair that a preview does not make."""
+
+    def __init__(self, view: ClusterView, request: Request) -> None:
+        self.view, self.api, self.machine, self.request = view, view.api, view.machine, request
+        self.reviving_storages: set[str] = set()
+
+    @cached_property
+    def guests(self) -> dict[str, Guest]:
+        """The cluster forgets the name of a guest five minutes after the loss of its node."""
+        view = self.view
+        return {
+            vmid: replace(one, name=view.read_settings(one).name)
+            for vmid, one in view.guests.items()
+            if view.read_file(one)
+        }
+
+    @cached_property
+    def members(self) -> set[str]:
+        """From corosync.conf, because the API still lists a removed node for a moment."""
+        conf = read_membership(self.machine).conf
+        return set(conf.nodes) if conf else set()
+
+    def list_jobs_on(self, node: str) -> list[Job]:
+        """Reading their state takes a lock of the cluster, so a preview without quorum finds none."""
+        return self.view.list_jobs_on(node) if Record(self.machine).writable else []
+
+    def has_local_volumes(self, guest: Guest) -> bool:
+        return any(self.view.get_storage(name).is_local for name in self.view.read_settings(guest).list_data_storages())
+
+    def is_being_changed(self, guest: Guest) -> bool:
+        """Return whether a task on a node that is online holds the guest, whose volumes may then be on their way."""
+        lock = self.view.read_settings(guest).lock
+        return bool(lock) and any(task.is_working and guest.vmid in task.vmids for task in self.view.cluster_tasks)
+
+    def will_ha_recover(self, guest: Guest) -> bool:
+        """The manager leaves a guest alone that has failed before, or that was frozen for a reboot of its node.
+
+        Nor does it fence a node in maintenance for a stopped guest (next_state_stopped in PVE/HA/Manager.pm).
+        """
+        requested = self.view.get_requested_state(guest.sid)
+        if requested not in ("started", "stopped"):
+            return False
+        status = self.view.ha_status
+        state = status.services.get(guest.sid, HaService()).state
+        if status.is_disarmed:
+            return True
+        if requested == state == "stopped" and status.nodes.get(guest.node) == "maintenance":
+            return False
+        return state not in ("freeze", "error")
+
+    def will_be_online(self, node: str) -> bool:
+        return self.view.is_online(node) or (self.request.is_rejoining and node in self.request.nodes)
+
+    def list_hosts(self) -> list[str]:
+        return sorted(filter(self.will_be_online, self.view.nodes))
+
+    def list_lost_nodes(self) -> list[str]:
+        """Return those of the user's nodes that are not online."""
+        return [node for node in self.request.nodes if not self.view.is_online(node)]
+
+    def list_absent_nodes(self) -> list[str]:
+        """Return the nodes that are offline, although the user has not named them."""
+        return sorted(self.members - {*self.list_hosts(), *self.request.nodes})

@@ -1,0 +1,116 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The nodes and guests in the state that a run would leave (C(state.py))."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+from functools import partial
+from http import HTTPStatus
+from typing import Any, NamedTuple, Protocol, TypeVar
+
+from ...api.connection import Api
+from ...core.errors import ApiError, ProxmoxError
+from ...core.resource import Item, Resource
+from ...guests.guest import VM
+from ...guests.needs import Needs
+from ...view.cluster import ClusterView
+from ...view.fit import Obstacle, list_obstacles
+from ...view.replication import Job
+from ..planned import read_planned
+
+# How long a run waits for a node that it only asks for the sake of a warning
+_PATIENCE = 5.0
+# HA respects some of these by itself, and failover.py judges the others by the state that the run leaves
+_NOT_FOR_FAILOVER = ("maintenance", "HA rule", "newer data", "storage", "path")
+_Answer = TypeVar("_Answer")
+
+
+class KnownGuest(NamedTuple):
+    """An item of C(vm) or C(container), or else a configuration as the API returns it."""
+
+    values: Mapping[str, object]
+    is_item: bool
+
+
+class State(Protocol):
+    """A check says nothing about what the state does not know."""
+
+    def items(self, resource: type[Resource]) -> Mapping[str, Item]: ...
+
+    def nodes(self) -> set[str]: ...
+
+    def guest(self, vmid: str) -> KnownGuest | None: ...
+
+    def homes(self, vmid: str) -> set[str]:
+        """Return the node of a guest, or all that it may be on."""
+
+    def interfaces(self, node: str) -> Mapping[str, Item]:
+        """Return the network interfaces of a node by name."""
+
+    def list_obstacles(self, needs: Needs, node: str) -> list[Obstacle]:
+        """Return what else than its storages and paths would trouble a guest that HA puts on a node."""
+
+    def lagging_jobs(self, vmid: str) -> list[Job]:
+        """Return the replication jobs of a guest that fail, or have never succeeded."""
+
+
+class LiveState:
+    def __init__(self, api: Api, forecast: Any, items: Callable[[type[Resource]], Mapping[str, Item]]) -> None:
+        self._api, self._forecast, self.items = api, forecast, items
+        self._view = ClusterView(api, planned=read_planned(api))
+        self._silent: set[str] = set()
+
+    def nodes(self) -> set[str]:
+        return set(self._view.nodes)
+
+    def guest(self, vmid: str) -> KnownGuest | None:
+        if vmid in self._forecast.guests:
+            return KnownGuest(self._forecast.guests[vmid], is_item=True)
+        guest = self._view.guests.get(vmid)
+        config = guest and self._ask_node(guest.node, partial(self._view.read_config, guest))
+        return KnownGuest(config.settings, is_item=False) if config else None
+
+    def homes(self, vmid: str) -> set[str]:
+        guest = self._view.guests.get(vmid)
+        node = guest.node if guest else self._forecast.guests.get(vmid, {}).get("node")
+        return {node} if node else self.nodes()
+
+    def interfaces(self, node: str) -> Mapping[str, Item]:
+        rows = self._ask_node(node, partial(self._view.read_interfaces, node)) or {}
+        return {name: dict(row) for name, row in rows.items() if name not in self._forecast.interfaces.get(node, ())}
+
+    def list_obstacles(self, needs: Needs, node: str) -> list[Obstacle]:
+        if guest := self._view.guests.get(needs.guest.vmid):
+            needs = replace(needs, guest=guest, is_live=guest.kind is VM and guest.status == "running")
+        ask = partial(list_obstacles, self._view, needs, node, _NOT_FOR_FAILOVER)
+        if node in self._forecast.joining:
+            return ask()
+        # one failed call then stands for all of its guests
+        self._ask_node(node, partial(self._view.read_bridges, node))
+        return self._ask_node(node, ask) or []
+
+    def lagging_jobs(self, vmid: str) -> list[Job]:
+        guest, found = self._view.guests.get(vmid), []
+        jobs = self._ask_node(guest.node, partial(self._view.list_jobs_on, guest.node)) if guest else None
+        for job in jobs or ():
+            # a batch may have created the job a moment ago
+            unproven = not job.synced and not self._forecast.of_batch
+            if str(job.vmid) == vmid and job.enabled and (job.failures or unproven):
+                found.append(job)
+        return found
+
+    def _ask_node(self, node: str, question: Callable[[], _Answer]) -> _Answer | None:
+        """Return None if the node does not answer, so that the others are still checked."""
+        if node in self._silent or not self._view.is_online(node):
+            return None
+        try:
+            with self._api.client.limited_to(_PATIENCE):
+                return question()
+        except ProxmoxError as error:
+            if not (isinstance(error, ApiError) and error.status <= HTTPStatus.NOT_IMPLEMENTED):
+                self._silent.add(node)
+            return None

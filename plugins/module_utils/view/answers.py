@@ -1,0 +1,86 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What all parts of the view share: each question to the API is asked once, when somebody needs its answer."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import TypeVar
+
+from ..api.connection import Api
+from ..guests.values import get_text
+from ..node.machine import Machine
+
+Row = Mapping[str, object]
+_View = TypeVar("_View", bound="Answers")
+
+
+@dataclass(frozen=True)
+class Planned:
+    """What earlier modules of the same run would create or change in check mode, and the guests that any of them removes."""
+
+    storages: Collection[str] = ()
+    images: Collection[str] = ()
+    snippets: Collection[str] = ()
+    vnets: Collection[str] = ()
+    mappings: Collection[str] = ()
+    pools: Collection[str] = ()
+    guests: Collection[str] = ()
+    removed_guests: Collection[str] = ()
+    # of those guests, by VMID: the node, and the memory in bytes
+    memory: Mapping[str, tuple[str, int]] = field(default_factory=dict)
+    # by node, the network interfaces that the inventory declares
+    interfaces: Mapping[str, Mapping[str, Row]] = field(default_factory=dict)
+    # the nodes that join the cluster, each with its memory
+    joining: Mapping[str, int] = field(default_factory=dict)
+
+
+class Answers:
+    """An error is not remembered. The methods that begin with C(find) return nothing instead of raising one."""
+
+    def __init__(self, api: Api, machine: Machine | None = None, planned: Planned | None = None) -> None:
+        self.api = api
+        self.machine = machine or Machine()
+        self.planned = planned or Planned()
+        self._answers: dict[str, object] = {}
+
+    def fresh(self: _View) -> _View:
+        """Return a view that asks everything again."""
+        return type(self)(self.api, self.machine, self.planned)
+
+    @property
+    def is_remote(self) -> bool:
+        """Whether the run uses the API from outside. It then cannot read the files of the nodes, and may lack privileges."""
+        return bool(self.api.host)
+
+    @cached_property
+    def resources(self) -> list[Row]:
+        """All nodes, guests and storages. Once they are read, no shorter list is asked for."""
+        return self._read_rows("/cluster/resources")
+
+    def _read_resources(self, types: Collection[str], path: str, **filters: str) -> list[Row]:
+        if "resources" in vars(self):
+            return [row for row in self.resources if row["type"] in types]
+        return self._read_rows(path, **filters)
+
+    def _read(self, path: str, **filters: object) -> object:
+        given = {name: value for name, value in filters.items() if value is not None}
+        question = f"{path} {given}"
+        if question not in self._answers:
+            self._answers[question] = self.api.get(path, **given)
+        return self._answers[question]
+
+    def _read_row(self, path: str, **filters: object) -> Row:
+        answer = self._read(path, **filters)
+        return answer if isinstance(answer, Mapping) else {}
+
+    def _read_rows(self, path: str, **filters: object) -> list[Row]:
+        answer = self._read(path, **filters)
+        return answer if isinstance(answer, list) else []
+
+    def _read_table(self, path: str, key: str, **filters: object) -> dict[str, Row]:
+        return {get_text(row, key): row for row in self._read_rows(path, **filters)}

@@ -1,0 +1,252 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether a guest can live on a node. Whatever puts a guest somewhere asks here, and only decides what to do with the answer.
+
+A new kind of obstacle is one function in C(CHECKS).
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from functools import partial
+from http import HTTPStatus
+
+from ..core import units
+from ..core.errors import ApiError
+from ..core.findings import Finding, listed
+from ..guests.devices import Passthrough, find_storage
+from ..guests.guest import VM
+from ..guests.needs import Needs
+from ..guests.storages import INACTIVE_HINT
+from ..guests.values import split_keys
+from ..lease.losses import advise_finishing
+from ..node.interfaces import vlans
+from .answers import Row
+from .cluster import ClusterView
+from .nodes import Node
+
+
+@dataclass(frozen=True)
+class Obstacle:
+    """C(is_certain) is false if the guest would get there and start, but may not work. C(kind): its key in C(CHECKS)."""
+
+    text: str
+    hint: str = ""
+    is_certain: bool = True
+    kind: str = ""
+
+    def as_finding(self, path: str = "") -> Finding:
+        return Finding(path, self.text, self.hint, warning=not self.is_certain)
+
+
+def list_obstacles(view: ClusterView, needs: Needs, node: str, ignored: Collection[str] = ()) -> list[Obstacle]:
+    """C(ignored): kinds that do not matter to the caller, or that it has from Proxmox."""
+    if view.is_offline(node):
+        return [Obstacle(f"{node} is offline", kind="offline")]
+    obstacles = []
+    for kind, check in CHECKS.items():
+        if kind in ignored:
+            continue
+        try:
+            for obstacle in check(view, needs, node):
+                obstacles.append(replace(obstacle, kind=kind))
+        except ApiError as error:
+            if kind in ("maintenance", "newer data"):
+                raise
+            # a token that may not look cannot be told
+            if error.status != HTTPStatus.FORBIDDEN:
+                text = f"{node} does not tell whether it has the guest's {kind}: {error.reason}"
+                obstacles.append(Obstacle(text, is_certain=False, kind=kind))
+    return obstacles
+
+
+def choose_node(view: ClusterView, needs: Needs, nodes: Iterable[str], ignored: Collection[str] = ()) -> str | None:
+    """Return the first of these nodes without obstacles, or else the first with the least serious ones."""
+    weights = {}
+    for node in nodes:
+        obstacles = list_obstacles(view, needs, node, ignored)
+        if not obstacles:
+            return node
+        weights[node] = sum(obstacle.is_certain for obstacle in obstacles), len(obstacles)
+    return min(weights, key=weights.__getitem__, default=None)
+
+
+def take_space(view: ClusterView, needs: Needs, node: str) -> None:
+    """Count a guest as placed, so that the next one of the run finds less room."""
+    for name, sizes in needs.space.items():
+        with contextlib.suppress(ApiError, KeyError):
+            for space, size in zip(view.taken_space, sizes, strict=True):
+                space.take(view.read_guest_storages_on(node)[name], size)
+
+
+def _check_maintenance(view: ClusterView, _needs: Needs, node: str) -> Iterator[Obstacle]:
+    if text := view.describe_maintenance(node):
+        yield Obstacle(text, "End the maintenance first")
+
+
+def _check_storages(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    for name in sorted(needs.storages):
+        storage = view.get_settled_storage(name)
+        if not storage.is_enabled_on(node):
+            yield Obstacle(f"storage {name} is not available on {node}")
+        elif view.is_only_elsewhere(node, name) or _lacks(view, needs, node, partial(view.has_storage, name=name)):
+            gets_volumes = storage.is_local or all(disk.storage != name for disk in needs.disks)
+            yield Obstacle(f"storage {name} is not active on {node}", INACTIVE_HINT, needs.starts or gets_volumes)
+
+
+def _check_space(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    """A full thin pool also stops the guests that were there before."""
+    for name, (least, most) in needs.space.items():
+        storage = view.read_guest_storages_on(node).get(name)
+        if not (storage and storage.is_active and storage.total):
+            continue
+        most_left, least_left = (
+            view.taken_space[0].count_free_bytes(storage),
+            view.taken_space[1].count_free_bytes(storage),
+        )
+        place, hint = f"on the storage {name} of {node}", "Free some space, or map the storage to another one"
+        if least > most_left:
+            yield Obstacle(f"it needs {units.size(least)} {place}, which has {units.size(most_left)} left", hint)
+        elif most > least_left:
+            text = f"it needs up to {units.size(most)} {place}, which has {units.size(least_left)} left"
+            if least_left < most_left:
+                text += " if the guests before it take all that they may"
+            yield Obstacle(text, hint, is_certain=False)
+
+
+def _lacks(view: ClusterView, needs: Needs, node: str, has_it: Callable[[str], bool]) -> bool:
+    """The API hides things from tokens, and knows no bridges in included files. It then misses them on the present node, too."""
+    home = needs.guest.node
+    if home == node:
+        return needs.guest.status != "running" and not has_it(node)
+    return not has_it(node) and (not view.is_online(home) or has_it(home))
+
+
+def _has_bridge(view: ClusterView, bridge: str, node: str) -> bool:
+    if bridge in view.planned.interfaces.get(node, ()) or bridge in view.planned.vnets:
+        return True
+    if node in view.planned.joining:
+        # it gets the VNets, and has what its installer has created
+        return not any(bridge in declared for declared in view.planned.interfaces.values())
+    return bridge in view.read_bridges(node)
+
+
+def lacking_bridge(node: str, bridge: str) -> Obstacle:
+    return Obstacle(f"{node} lacks the bridge {bridge}", kind="bridge")
+
+
+def _check_bridges(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    for bridge in sorted({nic.bridge for nic in needs.nics}):
+        if bridge and _lacks(view, needs, node, partial(_has_bridge, view, bridge)):
+            yield replace(lacking_bridge(node, bridge), is_certain=needs.starts)
+
+
+def check_vlans(needs: Needs, node: str, interfaces: Mapping[str, Row]) -> Iterator[Obstacle]:
+    for nic in needs.nics:
+        if found := vlans.find_problem(nic.keys, interfaces):
+            yield Obstacle(f"{nic.bridge} on {node} {found[0]}", found[1], is_certain=False, kind="VLAN")
+
+
+def _check_vlans(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    interfaces = view.planned.interfaces.get(node, {})
+    if view.is_online(node) and any(nic.uses_vlans and nic.bridge not in interfaces for nic in needs.nics):
+        interfaces = {**view.read_interfaces(node), **interfaces}
+    return check_vlans(needs, node, interfaces)
+
+
+def _has_mapping(view: ClusterView, device: Passthrough, node: str) -> bool:
+    is_planned = f"{device.mapping_type}:{device.mapping}" in view.planned.mappings
+    return is_planned or device.mapping in view.list_mappings(node, device.mapping_type)
+
+
+def _check_mappings(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    for device in needs.devices:
+        if device.mapping and _lacks(view, needs, node, partial(_has_mapping, view, device)):
+            yield Obstacle(f"{node} lacks the mapping {device.mapping}", is_certain=needs.starts)
+
+
+def _check_paths(_view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    slots = list(needs.list_bound_slots())
+    if slots and needs.guest.node not in ("", node):
+        text = f"{listed(slots)} would be another disk, directory or device"
+        yield Obstacle(text, f"Remove that from {needs.guest.config_file}")
+
+
+def _has_snippet(view: ClusterView, volume: str, node: str) -> bool:
+    """Proxmox also reads a snippet from a storage without that content type, but does not list it."""
+    storage = view.get_settled_storage(find_storage(volume))
+    is_planned = f"{storage.name} {volume.rpartition('/')[2]}" in view.planned.snippets
+    if is_planned or "snippets" not in storage.content or node in view.planned.joining:
+        return True
+    if not storage.is_enabled_on(node):
+        return False
+    stored = [snippet.id for snippet in view.list_volumes(node, storage.name, "snippets")]
+    return volume in stored or (view.is_remote and not stored and "!" in view.api.user)
+
+
+def _check_snippets(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    """A live migration runs the hook script, but keeps the old cloud-init drive (vm_start_nolock in PVE/QemuServer.pm)."""
+    for volume in needs.snippets:
+        if _lacks(view, needs, node, partial(_has_snippet, view, volume)):
+            is_read = volume == needs.hook_script or not needs.is_live
+            yield Obstacle(f"{node} lacks the snippet {volume}", is_certain=needs.starts and is_read)
+
+
+def _check_cpu(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    """A running VM may crash when an instruction that it has used so far is gone (qm.adoc, "CPU Type")."""
+    cpu_type = split_keys(needs.cpu, "cputype").get("cputype")
+    if needs.is_live and cpu_type in ("host", "max") and view.is_online(needs.guest.node) and view.is_online(node):
+        old, new = view.read_cpu_model(needs.guest.node), view.read_cpu_model(node)
+        if old != new:
+            text = f"{node} has another CPU than {needs.guest.node} ({new}), so a running VM with cpu: {cpu_type} may crash there"
+            yield Obstacle(text, "Choose a CPU type that both have, or shut it down first", is_certain=False)
+
+
+def _check_memory(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    """The limit of a container reserves nothing, and a VM may get by with a balloon or with swap."""
+    if needs.guest.kind is VM and 0 < view.nodes.get(node, Node(node)).memory < needs.memory:
+        yield Obstacle(f"{node} lacks the memory", is_certain=False)
+
+
+def _check_ha_rules(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    if needs.guest.ha_state and (rule := view.find_forbidding_rule(needs.guest.sid, node)):
+        yield Obstacle(f"{rule} does not allow {node}")
+
+
+def _check_newer_data(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    """A migration runs the job to its target even if it is disabled (find_local_replication_job in PVE/ReplicationConfig.pm)."""
+    guest = needs.guest
+    if guest.node in ("", node):
+        return
+    affected, refusal = view.losses.guests.get(guest.vmid), f"{guest.title} cannot migrate to {node}"
+    if affected and node in affected.outdated:
+        yield Obstacle(f"{refusal}, where a recovery keeps its old volumes, which may be newer", advise_finishing(node))
+    elif affected and affected.jobs:
+        for job in view.list_job_states(guest.node, guest.vmid):
+            if job.target == node and job.id in affected.jobs:
+                yield Obstacle(
+                    f"{refusal}, because a recovery has paused its job {job.id}", advise_finishing(affected.origin)
+                )
+    elif view.is_remote and view.looks_held(guest, node):
+        text = f"{refusal}: its disabled replication job would overwrite volumes there that it has not written"
+        yield Obstacle(text, advise_finishing(node))
+
+
+CHECKS: dict[str, Callable[[ClusterView, Needs, str], Iterable[Obstacle]]] = {
+    "maintenance": _check_maintenance,
+    "newer data": _check_newer_data,
+    "HA rule": _check_ha_rules,
+    "path": _check_paths,
+    "storage": _check_storages,
+    "space": _check_space,
+    "bridge": _check_bridges,
+    "VLAN": _check_vlans,
+    "mapping": _check_mappings,
+    "snippet": _check_snippets,
+    "CPU": _check_cpu,
+    "memory": _check_memory,
+}

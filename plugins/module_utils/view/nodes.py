@@ -1,0 +1,123 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The nodes of a cluster, their hardware and networks, and the options of the datacenter."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import cached_property
+
+from ..guests.values import get_list, get_number, get_table, get_text, split_keys
+from .answers import Answers, Row
+
+
+@dataclass(frozen=True)
+class Node:
+    """C(is_online): corosync sees it. C(has_metrics) is false after its start, and while a storage blocks pvestatd.
+
+    Sizes are in bytes, and 0 without metrics or without the privilege Sys.Audit.
+    """
+
+    name: str
+    is_online: bool = True
+    has_metrics: bool = True
+    memory: int = 0
+    used_memory: int = 0
+
+    @classmethod
+    def from_row(cls, row: Row) -> Node:
+        status, memory, used = row.get("status"), get_number(row, "maxmem") or 0, get_number(row, "mem") or 0
+        return cls(get_text(row, "node"), status != "offline", status == "online", memory, used)
+
+    @property
+    def free_memory(self) -> int:
+        return self.memory - self.used_memory
+
+
+class NodeView(Answers):
+    @cached_property
+    def nodes(self) -> dict[str, Node]:
+        nodes = {}
+        for node in map(Node.from_row, self._read_resources(["node"], "/nodes")):
+            nodes[node.name] = node
+        return dict(sorted(nodes.items()))
+
+    @property
+    def online_nodes(self) -> list[str]:
+        return list(filter(self.is_online, self.nodes))
+
+    def is_online(self, node: str) -> bool:
+        return node in self.nodes and self.nodes[node].is_online
+
+    def is_offline(self, node: str) -> bool:
+        """A call to such a node would only end after a long time. A name that the cluster does not know is neither."""
+        return not self.api.client.runs_on(node) and node in self.nodes and not self.nodes[node].is_online
+
+    @property
+    def name(self) -> str:
+        """That of the cluster, or of a node without one."""
+        for row in self._read_rows("/cluster/status"):
+            if row["type"] == "cluster":
+                return get_text(row, "name")
+        return self.machine.hostname
+
+    @cached_property
+    def addresses(self) -> dict[str, str]:
+        """By node that is online, the address at which the others reach it."""
+        return {name: get_text(row, "ip") for name, row in self._members.items() if row.get("online", 1)}
+
+    def list_absent_members(self) -> list[str]:
+        return sorted(self._members.keys() - self.addresses.keys())
+
+    @property
+    def _members(self) -> dict[str, Row]:
+        return {get_text(row, "name"): row for row in self._read_rows("/cluster/status") if row.get("type") == "node"}
+
+    def list_link_addresses(self) -> list[str]:
+        """Return those of corosync's links, on all nodes."""
+        rows = self._read_rows("/cluster/config/nodes")
+        return [get_text(row, key) for row in rows for key in row if key.startswith("ring")]
+
+    @property
+    def options(self) -> Row:
+        return self._read_row("/cluster/options")
+
+    def read_option(self, name: str) -> Row:
+        """Return the keys of a datacenter option, such as V(crs)."""
+        option = self.options.get(name)
+        if isinstance(option, Mapping):
+            return option
+        return split_keys(str(option or ""))
+
+    def read_version(self, node: str) -> tuple[int, ...]:
+        return tuple(map(int, re.findall(r"\d+", get_text(self._read_row(f"/nodes/{node}/version"), "version"))[:3]))
+
+    def read_architecture(self, node: str) -> str:
+        """Proxmox names none for x86."""
+        for row in self.resources:
+            if (row["type"], row.get("node")) == ("node", node):
+                return get_text(row, "host-arch")
+        return ""
+
+    def read_cpu_model(self, node: str) -> str:
+        return get_text(get_table(self._read_row(f"/nodes/{node}/status"), "cpuinfo"), "model")
+
+    def read_interfaces(self, node: str) -> dict[str, Row]:
+        """Return those of /etc/network/interfaces by name, which leaves out the VNets."""
+        return self._read_table(f"/nodes/{node}/network", "iface")
+
+    def read_bridges(self, node: str) -> dict[str, Row]:
+        """Return the bridges and VNets by name."""
+        return self._read_table(f"/nodes/{node}/network", "iface", type="any_bridge")
+
+    def list_mappings(self, node: str, mapping_type: str) -> list[str]:
+        """Return the hardware mappings that have an entry for a node."""
+        names = []
+        for name, row in self._read_table(f"/cluster/mapping/{mapping_type}", "id").items():
+            if f"node={node}" in ",".join(get_list(row, "map")).split(","):
+                names.append(name)
+        return names
