@@ -22,7 +22,7 @@ def start(api: Api, guest: Guest, seconds: float | None = None) -> bool:
     guest, status = settling.follow(api, guest)
     # a backup runs a stopped VM while it reads the disks
     if status.lock == BACKUP_LOCK:
-        await_backup(api, guest)
+        await_backup(api, guest, seconds)
         guest, status = settling.follow(api, guest)
     if status.ha_state in UNSETTLED:
         guest, status = settling.follow(api, settling.until_settled(api, guest, Deadline(api.patience)))
@@ -34,8 +34,10 @@ def start(api: Api, guest: Guest, seconds: float | None = None) -> bool:
 
     def request() -> None:
         if is_off():
-            _request_start(api, guest, seconds)
+            api.post_within(seconds or api.patience, f"{guest.path}/status/start")
 
+    if status.is_managed:
+        _refuse_rebalancing(api, guest)
     try:
         despite_lost_answers(request)
     except (ApiError, TaskError) as error:
@@ -51,11 +53,12 @@ def start(api: Api, guest: Guest, seconds: float | None = None) -> bool:
 
 def start_stopped(api: Api, guest: Guest) -> Guest:
     """For a guest that the caller has just read."""
-    _request_start(api, guest)
+    _refuse_rebalancing(api, guest)
+    api.post(f"{guest.path}/status/start")
     return settling.until_switched(api, guest, is_on=True)
 
 
-def _request_start(api: Api, guest: Guest, seconds: float | None = None) -> None:
+def _refuse_rebalancing(api: Api, guest: Guest) -> None:
     view = ClusterView(api)
     for node in filter(view.is_online, view.list_held_nodes(guest.vmid)):
         if view.rebalances_on_start and view.read_status(guest).is_managed:
@@ -63,7 +66,6 @@ def _request_start(api: Api, guest: Guest, seconds: float | None = None) -> None
                 f"guest {guest.vmid} is not started, because HA could migrate it to {node}, whose volumes may be newer"
             )
             raise ProxmoxError(problem, hint=advise_finishing(node))
-    api.post_within(seconds or api.patience, f"{guest.path}/status/start")
 
 
 def stop(api: Api, guest: Guest, seconds: int | None) -> Guest:

@@ -25,7 +25,7 @@ def await_tasks(api: Api, tasks: Iterable[Task], seconds: float | None = None) -
             api.client.task(task.upid, seconds or api.patience)
 
 
-def await_backup(api: Api, guest: Guest) -> None:
+def await_backup(api: Api, guest: Guest, seconds: float | None = None) -> None:
     """Wait until no backup holds a guest. A lock that has outlived its task ends the wait, too."""
 
     def is_released() -> tuple[bool, str]:
@@ -36,4 +36,4 @@ def await_backup(api: Api, guest: Guest) -> None:
         )
         return not is_held, "it is still locked"
 
-    Deadline(_BACKUP_SECONDS).until(f"the backup of guest {guest.vmid} to end", is_released, interval=2)
+    Deadline(seconds or _BACKUP_SECONDS).until(f"the backup of guest {guest.vmid} to end", is_released, interval=2)

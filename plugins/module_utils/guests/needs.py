@@ -22,6 +22,7 @@ class Needs:
     """C(guest) has its present node, or none if it is new. C(storages): those that it has volumes on, or gets some.
 
     C(space): by storage, the least and the most bytes that it takes. C(starts): it is to run there. C(is_live): it keeps running.
+    C(is_down): it is being recovered, so its present node may be unfit, too.
     """
 
     guest: Guest
@@ -36,6 +37,7 @@ class Needs:
     space: Mapping[str, tuple[int, int]] = field(default_factory=dict)
     starts: bool = True
     is_live: bool = False
+    is_down: bool = False
 
     @classmethod
     def of_config(cls, guest: Guest, config: Section) -> Needs:

@@ -17,6 +17,7 @@ from ..core.findings import Finding, listed
 from ..core.wait import Deadline
 from ..node.machine import Machine
 from ..resources.guests.convoy import Convoy
+from ..resources.guests.migration_plan import list_refusals
 from ..resources.replication import runs
 from ..resources.replication.readiness import Readiness
 from ..view.cluster import ClusterView
@@ -145,7 +146,11 @@ class Drain:
         if self.ha:
             # also if the manager has not taken the request yet
             self._manager.ask("disable")
-        return Return(self._api, self._machine, convoy=self._convoy).carry_out(timeout)
+        back = Return(self._api, self._machine, convoy=self._convoy)
+        warnings = back.carry_out(timeout)
+        if refusals := list_refusals(back.findings):
+            raise ProxmoxError(". ".join(map(str, refusals)))
+        return warnings
 
 
 class Return:

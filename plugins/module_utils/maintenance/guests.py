@@ -110,9 +110,8 @@ class Guests:
     def list_away(self, sids: Collection[str]) -> list[Migration]:
         """Return the way back of these guests of the HA manager, as they are now."""
         view = self.view.fresh()
-        return list(
-            self.plan_returns(view, [guest for guest in view.guests.values() if guest.sid in sids] if sids else ())
-        )
+        guests = [guest for guest in view.guests.values() if guest.sid in sids] if sids else []
+        return list(self.plan_returns(view, guests))
 
     def fetch(self, sids: Collection[str], seconds: float) -> Iterator[Finding]:
         """Asks the HA manager to bring back guests that it would leave elsewhere. It may move several at once.

@@ -143,6 +143,9 @@ class Removal:
         homes, findings = choose_homes(self.view, self.node, [str(vmid) for vmid in self.recover])
         self.places |= homes
         yield from findings
+        unplaced = [guest.title for guest in self.guests if int(guest.vmid) in set(self.recover) - set(homes)]
+        if unplaced and not (member and member.online) and all(finding.warning for finding in findings):
+            yield Finding("recover", f"no node was found for {listed(unplaced)}", "Check its configuration file")
         yield from self.dependents()
 
     def _of_life(self) -> Iterator[Finding]:

@@ -164,9 +164,8 @@ class Candidates:
         """Its local volumes are the business of C(Copies), and of the restore if it has one."""
         needs = Needs.of_config(self._guest, self._config)
         shared = {name for name in needs.storages if self._view.get_storage(name).is_shared}
-        needs = replace(
-            needs, storages=shared - self._outage.reviving_storages, starts=not self._outage.request.only_moves
-        )
+        starts = not self._outage.request.only_moves
+        needs = replace(needs, storages=shared - self._outage.reviving_storages, starts=starts, is_down=True)
         if backup := self.choice.backup:
             saved = self._catalog.saved(backup)
             with contextlib.suppress(Invalid):
@@ -177,10 +176,14 @@ class Candidates:
 
     def _judge(self, candidate: Candidate) -> None:
         ignored = ["newer data"] if candidate.needs_backup else ["newer data", "space"]
+        # the listing of a CephFS hangs while its Ceph is down
+        if self._outage.request.only_moves or self._outage.is_ceph_silent:
+            ignored.append("snippet")
+        is_defined = all(self._view.get_storage(name).is_defined_for(candidate.node) for name in self.needs.storages)
         for obstacle in list_obstacles(self._view, self.needs, candidate.node, ignored):
             text = str(obstacle.as_finding())
             if self._outage.request.only_moves:
-                is_blocking = obstacle.is_certain and obstacle.kind in ("path", "storage")
+                is_blocking = obstacle.kind == "path" or (obstacle.kind == "storage" and not is_defined)
             else:
                 # on a node that is online, the user can add a snippet, or take it out of the guest
                 is_blocking = obstacle.kind == "memory" or (obstacle.is_certain and obstacle.kind != "snippet")

@@ -87,6 +87,7 @@ def converge(module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | Non
         changes.append(wording.item("lower", "the expected votes to those of the remaining nodes"))
         if not module.check_mode:
             expected_votes.lower(machine)
+    outage.is_ceph_silent = fenced.is_ceph_silent
     if fenced.is_ceph_silent and module.check_mode and request.remove:
         outage.reviving_storages, fenced.unproven = (
             {one.name for one in outage.view.list_ceph_storages("rbd", "cephfs")},

@@ -53,6 +53,7 @@ class Outage:
     def __init__(self, view: ClusterView, request: Request) -> None:
         self.view, self.api, self.machine, self.request = view, view.api, view.machine, request
         self.reviving_storages: set[str] = set()
+        self.is_ceph_silent = False
 
     @cached_property
     def guests(self) -> dict[str, Guest]:

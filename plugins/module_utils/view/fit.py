@@ -15,8 +15,9 @@ from dataclasses import dataclass, replace
 from functools import partial
 from http import HTTPStatus
 
+from ..api.connection import failure_reason
 from ..core import units
-from ..core.errors import ApiError
+from ..core.errors import ApiError, ConnectionLost
 from ..core.findings import Finding, listed
 from ..guests.devices import Passthrough, find_storage
 from ..guests.guest import VM
@@ -54,12 +55,14 @@ def list_obstacles(view: ClusterView, needs: Needs, node: str, ignored: Collecti
         try:
             for obstacle in check(view, needs, node):
                 obstacles.append(replace(obstacle, kind=kind))
-        except ApiError as error:
+        except (ApiError, ConnectionLost) as error:
             if kind in ("maintenance", "newer data"):
                 raise
             # a token that may not look cannot be told
-            if error.status != HTTPStatus.FORBIDDEN:
-                text = f"{node} does not tell whether it has the guest's {kind}: {error.reason}"
+            if not (isinstance(error, ApiError) and error.status == HTTPStatus.FORBIDDEN):
+                text = (
+                    f"{node} does not tell whether it has the guest's {kind}: {failure_reason(error) or error.message}"
+                )
                 obstacles.append(Obstacle(text, is_certain=False, kind=kind))
     return obstacles
 
@@ -121,9 +124,11 @@ def _check_space(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacl
 def _lacks(view: ClusterView, needs: Needs, node: str, has_it: Callable[[str], bool]) -> bool:
     """The API hides things from tokens, and knows no bridges in included files. It then misses them on the present node, too."""
     home = needs.guest.node
+    if needs.is_down or not view.is_online(home):
+        return not has_it(node)
     if home == node:
         return needs.guest.status != "running" and not has_it(node)
-    return not has_it(node) and (not view.is_online(home) or has_it(home))
+    return not has_it(node) and has_it(home)
 
 
 def _has_bridge(view: ClusterView, bridge: str, node: str) -> bool:
@@ -217,7 +222,7 @@ def _check_ha_rules(view: ClusterView, needs: Needs, node: str) -> Iterator[Obst
         yield Obstacle(f"{rule} does not allow {node}")
 
 
-def _check_newer_data(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+def check_newer_data(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
     """A migration runs the job to its target even if it is disabled (find_local_replication_job in PVE/ReplicationConfig.pm)."""
     guest = needs.guest
     if guest.node in ("", node):
@@ -238,7 +243,7 @@ def _check_newer_data(view: ClusterView, needs: Needs, node: str) -> Iterator[Ob
 
 CHECKS: dict[str, Callable[[ClusterView, Needs, str], Iterable[Obstacle]]] = {
     "maintenance": _check_maintenance,
-    "newer data": _check_newer_data,
+    "newer data": check_newer_data,
     "HA rule": _check_ha_rules,
     "path": _check_paths,
     "storage": _check_storages,

@@ -15,7 +15,7 @@ from typing import Any, Protocol, TypeVar
 from ...api.connection import failure_reason
 from ...control.start_order import Start, start_in_order
 from ...core import progress, workers
-from ...core.errors import ApiError
+from ...core.errors import ApiError, ProxmoxError
 from ...core.history import recording
 from ...core.kinds import split_list
 from ...guests.guest import Guest
@@ -64,15 +64,26 @@ class Convoy:
 
     def start(self, view: ClusterView, steps: Sequence[_Step], do: Callable[[_Step], bool]) -> None:
         """The same for steps that start their guest, as at a boot. C(do) returns whether the guest was off."""
-        starts = []
+        starts, outcome = [], workers.Outcome([], {}, [])
+
+        def work(step: _Step) -> bool:
+            # the node may be at fault, so a guest that runs elsewhere stays there
+            if step.target and outcome.failed:
+                outcome.not_started.append(step.guest.vmid)
+                return False
+            try:
+                has_booted = _recorded(do, step)
+            except ProxmoxError as error:
+                outcome.failed[step.guest.vmid] = error
+                return False
+            outcome.done.append(step.guest.vmid)
+            return has_booted
+
         for step in steps:
             claims = self._claims(view, step, steps) if step.target or self._workers else None
-            starts.append(
-                Start(step.guest, view.read_config(step.guest).startup, partial(_recorded, do, step), (), claims)
-            )
-        failures = start_in_order(view.api, starts).failures
-        done = [step.guest.vmid for step in steps if step.guest.vmid not in failures]
-        _raise_failures(steps, workers.Outcome(done, failures, []))
+            starts.append(Start(step.guest, view.read_config(step.guest).startup, partial(work, step), (), claims))
+        start_in_order(view.api, starts)
+        _raise_failures(steps, outcome)
 
     def _claims(self, view: ClusterView, step: Step, steps: Sequence[Step]) -> dict[str, int]:
         if len(steps) == 1 or self._workers == 1:

@@ -15,11 +15,13 @@ from typing import Any
 from ...core.errors import ApiError
 from ...core.findings import Finding, listed, missing
 from ...guests import identity
+from ...guests.config import Section
 from ...guests.guest import CONTAINER, VM, Guest
 from ...guests.needs import Needs
 from ...guests.values import get_switch
 from ...view.cluster import ClusterView
-from ...view.fit import Obstacle, list_obstacles, take_space
+from ...view.fit import Obstacle, check_newer_data, list_obstacles, take_space
+from ...view.guests import GuestStatus
 from ..replication.readiness import Readiness
 from ..versions import dotted
 from .actions import about, check_lock
@@ -61,9 +63,13 @@ class Migration:
     harmless: Collection[str] = ()
     returns: bool = False
 
-    def __post_init__(self) -> None:
-        self.status = self.view.read_status(self.guest)
-        self.config = self.view.read_config(self.guest)
+    @property
+    def status(self) -> GuestStatus:
+        return self.view.read_status(self.guest)
+
+    @property
+    def config(self) -> Section:
+        return self.view.read_config(self.guest)
 
     @cached_property
     def findings(self) -> list[Finding]:
@@ -179,9 +185,8 @@ class Migration:
     @property
     def holds(self) -> list[Finding]:
         """Why an unfinished recovery keeps the guest away from its target."""
-        return about(
-            self.guest, [obstacle.as_finding() for obstacle in self.obstacles if obstacle.kind == "newer data"]
-        )
+        obstacles = check_newer_data(self.view, Needs(self.guest), self.target)
+        return about(self.guest, map(Obstacle.as_finding, obstacles))
 
     def check_replication(self) -> list[Finding]:
         return self.holds or about(self.guest, self._check_job())
