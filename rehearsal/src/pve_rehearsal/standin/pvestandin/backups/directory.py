@@ -177,7 +177,7 @@ class Directory:
         self.path.mkdir(parents=True, exist_ok=True)
         try:
             with temporary.open("wb") as stream:
-                head = {"config": backup.config, "firewall": backup.firewall, "archives": archives}
+                head: dict[str, object] = {"config": backup.config, "firewall": backup.firewall, "archives": archives}
                 head |= {"stamps": backup.stamps} if backup.stamps else {}
                 stream.write(f"{json.dumps(head)}\n".encode())
                 for source, _size in backup.archives.values():
