@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ...module_utils.core.effects import Change
 from ...module_utils.disks import file_systems
-from ...module_utils.node.settings import required_packages
+from ...module_utils.node.settings import CONFIG_SPEC, required_packages
 from ..host.upgrade import upgrade_due
 from . import debian, ha
 from .context import Data, Host
@@ -23,21 +23,8 @@ _MICROCODE = {"GenuineIntel": "intel-microcode", "AuthenticAMD": "amd64-microcod
 _DEFAULT_PACKAGES = ("postfix", "open-iscsi", "chrony")
 _SERVICES = ("pve-cluster", "pvedaemon", "pveproxy", "pvestatd")
 _HA = ("pve-ha-lrm", "pve-ha-crm")
-_SETTINGS = (
-    *(
-        "timezone",
-        "ntp_servers",
-        "kernel",
-        "cmdline",
-        "cmdline_absent",
-        "modules",
-        "module_options",
-        "module_blacklist",
-        "sysctl",
-    ),
-    *("swappiness", "swap", "zfs_arc_max", "zfs_arc_min", "watchdog", "unattended_upgrades", "iscsi_initiator"),
-    "multipath_wwids",
-)
+# Options of node_settings that have a step of their own
+_NAMING = ("fqdn", "address")
 
 
 def _questions(host: Host) -> Data:
@@ -53,7 +40,7 @@ PHASE = Phase("host", asks=_questions)
 
 def config(host: Host) -> Data:
     """Variables that are not set leave their settings alone."""
-    return dict(host.values.pick(**{name: f"pve_host_{name}" for name in _SETTINGS}))
+    return dict(host.values.pick(**{name: f"pve_host_{name}" for name in CONFIG_SPEC if name not in _NAMING}))
 
 
 def _tools(host: Host) -> list[str]:
