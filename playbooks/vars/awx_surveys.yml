@@ -150,8 +150,8 @@ awx_surveys:
         type: text
       - question_name: pve_recover_guests
         question_description: VMIDs or names of the only guests to bring back. A listed guest also goes on if it loses a
-          volume, if a newer copy is out of reach, or if its node is short of free memory. Without an answer, the inventory
-          decides.
+          volume, if a newer copy is out of reach, if its backup may not fit, or if its node lacks a snippet or free memory.
+          Without an answer, the inventory decides.
         variable: pve_recover_guests
         required: false
         type: text

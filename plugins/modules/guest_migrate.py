@@ -21,6 +21,8 @@ extends_documentation_fragment:
 notes:
   - Before the first migration, the module checks all guests for whatever would stop it, such as nodes that are offline,
     local ISO images, devices without a hardware mapping, storages that the target does not have, and HA rules.
+  - A running guest also needs its bridges and its hook script there. Other doubts, such as a missing VLAN, another CPU
+    model or too little space, cause a warning. See C(docs/placement.md).
   - A node in maintenance takes no guests.
 options:
   guests:

@@ -13,7 +13,8 @@ version_added: 0.2.0
 short_description: Restore guests from their backups
 description:
   - Restores VMs and containers on any node of the cluster, and starts them by their setting C(startup).
-  - A guest that exists with the VMID, kind and name of the backup stays as it is, unless O(allow_replace) names it.
+  - A guest that exists with the VMID, kind and name of the backup stays as it is, unless O(allow_replace) names
+    it.
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.restore
@@ -48,8 +49,8 @@ options:
         type: int
       node:
         description:
-          - Node of the guest. By default, the node with the guest's storages that has allocated the smallest share of its
-            memory.
+          - Node of the guest. By default, the suitable node that has allocated the smallest share of its memory.
+            See C(docs/placement.md).
           - A guest that is replaced stays on its node.
         type: str
       apart_from:
@@ -74,8 +75,8 @@ options:
   all:
     description:
       - Also restore all other guests that have a backup and whose VMID is free.
-      - One whose last backup is more than eight days older than the newest of all was probably removed on purpose. It is
-        restored without C(onboot), and not started.
+      - One whose last backup is more than eight days older than the newest of all was probably removed on purpose.
+        It is restored without C(onboot), and not started.
     type: bool
     default: false
   exclude:
@@ -85,22 +86,23 @@ options:
     default: []
   before:
     description:
-      - Take the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). A time without an offset
-        is read as UTC.
+      - Take the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). A time without
+        an offset is read as UTC.
     type: str
   allow_replace:
     description:
-      - VMIDs and names of existing guests that are replaced, such as V(110 web). They lose their snapshots, and everything
-        written since the backup. Every run with this option replaces them again.
-      - The backup is first restored under a spare VMID, which proves that all of it can be read. That takes room for a
-        second copy, and doubles the time. Only then is the guest shut down.
-      - Its replication jobs pause during the restore. Afterwards, its old replicas are deleted, and the jobs run again.
+      - VMIDs and names of existing guests that are replaced, such as V(110 web). They lose their snapshots, and
+        everything written since the backup. Every run with this option replaces them again.
+      - The backup is first restored under a spare VMID, which proves that all of it can be read. That takes room
+        for a second copy, and doubles the time. Only then is the guest shut down.
+      - Its replication jobs pause during the restore. Afterwards, its old replicas are deleted, and the jobs run
+        again.
     type: list
     elements: str
     default: []
   defer_start:
-    description: Leave the start to a later task that lists the same guests, so that several nodes can restore at the same
-      time.
+    description: Leave the start to a later task that lists the same guests, so that several nodes can restore at
+      the same time.
     type: bool
     default: false
 author:

@@ -20,8 +20,8 @@ description:
 notes:
   - The module is refused while another run holds the cluster, see M(baremetal.proxmox.cluster_gate).
   - Before the first guest moves, the module checks that the cluster keeps its quorum, that the other nodes have enough
-    memory and all devices, storages and images of the guests, that no backup, migration or other task is running on the
-    node, and that Ceph is healthy and can spare the node.
+    memory and whatever else the guests need (see C(docs/placement.md)), that no backup, migration or other task is running
+    on the node, and that Ceph is healthy and can spare the node.
   - Guests that are not running stay on the node.
   - If a guest fails to leave, the module brings the others back and ends the maintenance that it has begun.
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).

@@ -48,7 +48,8 @@ options:
       node:
         description: Node to create the guest on. By default, this is the node that has allocated the smallest share
           of its memory to guests. Nodes are only considered if they have the required storages and images, and
-          are not in maintenance. For a clone, it defaults to the node of its source.
+          are not in maintenance. Those with the guest's bridges, VLANs, mappings and snippets are preferred. For
+          a clone, it defaults to the node of its source.
         type: str
       overcommit:
         description: Maximum percentage of a node's memory that may be allocated to guests when this guest is created.

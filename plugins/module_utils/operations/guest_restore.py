@@ -55,7 +55,8 @@ options:
         description: Restore the guest under this VMID.
       node:
         description:
-          - Node of the guest. By default, the node with the guest's storages that has allocated the smallest share of its memory.
+          - Node of the guest. By default, the suitable node that has allocated the smallest share of its memory. See
+            C(docs/placement.md).
           - A guest that is replaced stays on its node.
       apart_from:
         description: VMIDs of guests whose nodes are avoided without O(guests[].node).

@@ -53,7 +53,7 @@ options:
     description:
       - VMIDs or names of the only guests to bring back. By default, all.
       - A listed guest also goes on if it loses a volume, if a newer copy is out of reach, if its disks may have changed places
-        since the backup, or if its node is short of free memory.
+        since the backup, if its backup may not fit on a thin storage, or if its node lacks a snippet or free memory.
   exclude:
     description: VMIDs or names of guests that stay where they are.
   running:

@@ -25,7 +25,7 @@ argument_specs:
         default: []
         description: >-
           VMIDs or names of the only guests to bring back. A listed guest also goes on if it loses a volume, if a newer
-          copy is out of reach, or if its node is short of free memory.
+          copy is out of reach, if its backup may not fit, or if its node lacks a snippet or free memory.
       pve_recover_exclude:
         type: list
         elements: str

@@ -42,8 +42,9 @@ CREATION = (
     Field(
         "node",
         "Node to create the guest on. By default, this is the node that has allocated the smallest share of its memory to"
-        " guests. Nodes are only considered if they have the required storages and images, and are not in maintenance. For a"
-        " clone, it defaults to the node of its source.",
+        " guests. Nodes are only considered if they have the required storages and images, and are not in maintenance. Those"
+        " with the guest's bridges, VLANs, mappings and snippets are preferred. For a clone, it defaults to the node of its"
+        " source.",
         pattern=NODE.pattern,
         meaning="a node name without its domain",
         transient=True,
