@@ -574,8 +574,9 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
         node["sdn_runtime"] = parts
     if asked & CALLS:
         node |= _api(module, machine, asked & CALLS)
+    definitions = node.pop("definitions", ())
     if "health" in asked:
-        node |= _health(machine, node)
+        node |= _health(machine, node, definitions)
     if "strays" in asked and machine.has_proxmox:
         node["strays"] = _list_strays(machine)
     if "private_paths" in asked:
@@ -585,10 +586,10 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
     return {"changed": False, "node": node}
 
 
-def _health(machine: Machine, node: Any) -> Any:
+def _health(machine: Machine, node: Any, definitions: Any) -> Any:
     from ..module_utils.health.sources import declared
 
-    return declared.of_node(machine, node)
+    return declared.of_node(machine, node, definitions)
 
 
 def _list_strays(machine: Machine) -> list[dict[str, Any]]:

@@ -24,6 +24,8 @@ STORAGE_SECONDS = 60.0
 CALL_SECONDS = 20.0
 DAY = 86400
 NO_REASON = "not active on this node"
+# Without these files, Proxmox would answer with an empty list
+_CONFIGURED_IN = {"sdn": "/etc/pve/sdn/.running-config", "replication": "/etc/pve/replication.cfg"}
 
 Reader = Callable[[Client, str], dict[str, Any]]
 
@@ -47,6 +49,8 @@ def read_status(machine: Machine, readers: Mapping[str, Reader]) -> dict[str, An
     except ProxmoxError as error:
         return {"api": {**api, "error": str(error)}, **read}
     for part, reader in sorted(readers.items()):
+        if part in _CONFIGURED_IN and not (machine.read(_CONFIGURED_IN[part]) or "").strip():
+            continue
         # hung pvedaemon workers never answer, and only storages are worth a long wait
         seconds = STORAGE_SECONDS if part == "storage" else CALL_SECONDS
         try:
@@ -73,20 +77,23 @@ def _certificates(client: Client, node: str) -> dict[str, Any]:
 
 
 def _storages(client: Client, node: str) -> dict[str, Any]:
-    """All storages of the node, or only those that hang, because then Proxmox's own list would hang too."""
+    """All storages of the node, or only those that hang, because then Proxmox's own list would hang too.
+
+    C(definitions) saves the health checks a call.
+    """
     # Not at the top: the watch does not need it
     from . import backup_proof
 
     config = client.get("/storage")
     if dead := hanging(Machine(), config, node):
-        return {"storage": dead}
+        return {"storage": dead, "definitions": config}
     keys = {row["storage"]: str(row["encryption-key"]) for row in config if row.get("encryption-key")}
     found = [{**one, "encryption_key": keys.get(one["storage"])} for one in storage_states(client, node)]
     servers = {row["storage"]: row for row in config if row.get("type") == "pbs"}
     for one in found:
         if one["storage"] in servers:
             one |= backup_proof.state(Machine(), servers[one["storage"]], active=one["active"])
-    return {"storage": found}
+    return {"storage": found, "definitions": config}
 
 
 def storage_states(client: Client, node: str) -> list[dict[str, Any]]:

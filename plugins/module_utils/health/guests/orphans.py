@@ -28,6 +28,8 @@ def read(survey: Survey, contents: Contents) -> Iterator[Orphans]:
         storage = Storage(name, definition)
         if not (storage.takes(VM) or storage.takes(CONTAINER)) or not storage.is_enabled_on(survey.node):
             continue
+        if storage.is_shared and survey.node != min(filter(storage.is_enabled_on, survey.probe.online_nodes)):
+            continue
         listed = sorted(contents.find(name) or ())
         volumes = (VolumeId.parse(f"{name}:{volume}") for volume in listed if not _SNAPSHOT_FILE.fullmatch(volume))
         if left := [volume.text for volume in volumes if volume and not users.need(volume, storage)]:

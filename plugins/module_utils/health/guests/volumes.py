@@ -17,6 +17,7 @@ from ...core.errors import ProxmoxError
 from ...core.timed_calls import TimedCalls
 from ...guests.devices import Disk
 from ...guests.guest import CONTAINER, VM, Guest
+from ...guests.storages import Storage
 from ...guests.volume_id import VolumeId
 from ...node import hangs
 from ..rows.machine import Unread
@@ -88,7 +89,7 @@ class Contents:
         if definition["type"] in _DIRECTORIES and not definition.get("content-dirs"):
             # Proxmox would run qemu-img for each file
             names.update(TimedCalls(LISTING_SECONDS).call(list_files, survey.machine.path(definition["path"])))
-            if expected and names.issuperset(expected):
+            if names.issuperset(expected) and (expected or not Storage(storage, definition).is_shared):
                 return names
         with survey.probe.client.limited_to(LISTING_SECONDS):
             volumes = survey.view.list_volumes(survey.node, storage)

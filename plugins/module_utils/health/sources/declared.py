@@ -6,9 +6,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import TYPE_CHECKING
 
 from ...node.machine import Machine
+from ..check import Data
 from . import guests, inactive, machine, node
 from .probe import Probe
 from .source import Machines, Source
@@ -28,11 +30,13 @@ def _export(probe: Probe, machines: Machines) -> list[ReadingInfo]:
     return [reading for one in select(machines) if not one.from_keys for reading in one.export(probe)]
 
 
-def of_node(node_machine: Machine, known: NodeInfo) -> NodeInfo:
-    """Return the part C(health) of node_info. C(known): the rest of that answer."""
+def of_node(node_machine: Machine, known: NodeInfo, definitions: Collection[Data] = ()) -> NodeInfo:
+    """Return the part C(health) of node_info. C(known): the rest of that answer, for which it has read C(definitions)."""
     if not node_machine.has_proxmox:
         return {"readings": []}
     probe = Probe(node_machine, known=known)
+    if definitions:
+        probe.definitions = {row["storage"]: row for row in definitions}
     found: NodeInfo = {"readings": _export(probe, Machines.NODES | Machines.CLUSTER)}
     if known.get("storage"):
         found["storage"] = inactive.with_reasons(probe)

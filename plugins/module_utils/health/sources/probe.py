@@ -96,10 +96,17 @@ class Probe:
         """Return one of the parts of node_info that come from the API."""
         return cast("NodeInfo", status.READERS[part](self.client, self.name))
 
+    @cached_property
+    def _members(self) -> Data:
+        return parse_json(self.machine.read("/etc/pve/.members")).get("nodelist") or {}
+
     @property
     def may_have_offline_nodes(self) -> bool:
-        members = parse_json(self.machine.read("/etc/pve/.members")).get("nodelist") or {}
-        return not all(one.get("online") for one in members.values())
+        return not all(one.get("online") for one in self._members.values())
+
+    @property
+    def online_nodes(self) -> set[str]:
+        return {self.name, *(name for name, one in self._members.items() if one.get("online"))}
 
     @cached_property
     def view(self) -> ClusterView:

@@ -90,7 +90,8 @@ class LiveState:
         if node in self._forecast.joining:
             return ask()
         # one failed call then stands for all of its guests
-        self._ask_node(node, partial(self._view.read_bridges, node))
+        if any(nic.bridge not in self._forecast.interfaces.get(node, ()) for nic in needs.nics):
+            self._ask_node(node, partial(self._view.read_bridges, node))
         return self._ask_node(node, ask) or []
 
     def lagging_jobs(self, vmid: str) -> list[Job]:

@@ -44,6 +44,11 @@ def both(*plants):
     return plant
 
 
+def failing_job(**state):
+    job = {"id": "100-0", "fail_count": 1, **state}
+    return both(sets("files", {"/etc/pve/replication.cfg": "local: 100-0\n"}), sets("pve1.api", {"replication": [job]}))
+
+
 def expires(box, name, days):
     return sets(f"{box}.api", {"certificates/info": [{"filename": name, "notafter": 1.8e9 + (days + 0.5) * DAY}]})
 
@@ -167,7 +172,10 @@ FAULTS = {
     "nic/pve2/e2": ("no NIC `e2`", sets("pve2.programs", {"ip": [{"ifname": "e1"}]})),
     "sdn/pve2/lab": (
         "lab is in state error",
-        sets("pve2.api", {"sdn/zones": [{"zone": "lab", "status": "error"}], "sdn/zones/lab/content": []}),
+        both(
+            sets("files", {"/etc/pve/sdn/.running-config": '{"version": 1}'}),
+            sets("pve2.api", {"sdn/zones": [{"zone": "lab", "status": "error"}], "sdn/zones/lab/content": []}),
+        ),
     ),
     "vnet/pve2/shop": ("bridge shop is missing", sets("pve2.files", {SDN: "iface shop\n\tbridge_ports none\n"})),
     "tunnel/pve2/e1": (
@@ -200,7 +208,7 @@ FAULTS = {
         sets("pve2.api", {"storage": [{"storage": "nas", "type": "nfs", "enabled": 1}]}),
     ),
     "storage/nas": ("nas is 90% full", sets("nas", {"disk": 90})),
-    "replication/100-0": ("no route", sets("pve1.api", {"replication": [{"id": "100-0", "error": "no route"}]})),
+    "replication/100-0": ("no route", failing_job(error="no route")),
     "ha-missing/ct:100": ("not an HA resource", sets("demands", {"pve_verify_ha_guests": ["ct:100"]})),
     "ha/ct:100": ("in state error", sets("api", {HA: [{**GUEST, "state": "error"}]})),
     "ha-disarmed": ("HA is disarmed", sets("api", DISARMED)),

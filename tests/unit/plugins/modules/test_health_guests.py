@@ -22,7 +22,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import los
 from ansible_collections.baremetal.proxmox.plugins.modules import node_info
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
 
-from .health_faults import FAULTS, replicated, stray
+from .health_faults import FAULTS, failing_job, replicated, stray
 from .health_rack import DAY, NODES, Rack, verdict
 
 SITE = {"__pve_site": True}
@@ -369,7 +369,7 @@ def dead_node(rack, status):
     rack.add_task("vzshutdown", 201)
     rack.add_guest(202, "template: 1", status=status)
     rack.add_guest(203, status=status)
-    rack.pve1.api["replication"] = [{"id": "100-0", "target": "pve2", "error": "command 'ssh' failed"}]
+    failing_job(target="pve2", error="command 'ssh' failed")(rack)
     rack.off = {"pve2"}
 
 
@@ -612,7 +612,7 @@ def test_a_replica_is_not_missing_while_its_node_cannot_be_asked(rack):
 
 def test_without_jobs_replicas_cost_no_call(rack):
     rack.host()
-    assert rack.requests.count(("pve2", "/nodes/pve2/replication")) == 1
+    assert rack.requests.count(("pve2", "/nodes/pve2/replication")) == 0
 
 
 @pytest.mark.parametrize(
