@@ -301,8 +301,8 @@ def test_the_api_is_asked_only_for_what_is_wanted(
     world: World, monkeypatch: pytest.MonkeyPatch, gather: list, calls: list, expected: dict
 ) -> None:
     transport = FakeTransport(calls)
-    world.write("/etc/pve/sdn/.running-config", '{"version": 1}')
-    world.write("/etc/pve/replication.cfg", "local: 100-0\n\ttarget pve1\n")
+    world.write("etc/pve/sdn/.running-config", '{"version": 1}')
+    world.write("etc/pve/replication.cfg", "local: 100-0\n\ttarget pve1\n")
     monkeypatch.setattr(status, "local_session", lambda: None)
     monkeypatch.setattr(status, "Client", lambda _session, **options: FakeClient(transport, **options))
     monkeypatch.setattr(status.time, "time", lambda: NOW)
