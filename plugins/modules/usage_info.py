@@ -152,6 +152,7 @@ from ..module_utils.core import errors, units
 from ..module_utils.core.errors import InputError, ProxmoxError
 from ..module_utils.core.findings import Invalid
 from ..module_utils.core.masking import Module
+from ..module_utils.guests.guest import Guest
 from ..module_utils.health import backups, capacity
 from ..module_utils.node.machine import Machine
 from ..module_utils.resources.backups import gaps
@@ -205,7 +206,7 @@ def _node(row: Row) -> Row:
 
 def _coverage(catalog: Catalog, row: Row, since: float | None) -> Row:
     try:
-        guest = gaps.in_force(catalog.api, row["type"], row["node"], row["vmid"])
+        guest = gaps.in_force(catalog.view, Guest.from_row(row))
     except ProxmoxError:
         # it has just been moved or removed
         return _UNREAD

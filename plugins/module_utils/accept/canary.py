@@ -194,7 +194,7 @@ class Canary:
         if self.exists:
             self._await_tasks(record.vmid, online)
             _require_online(self.node, online, f"The canary {record.vmid}")
-            if self.api.get(f"{self.path}/config").get("lock"):
+            if ClusterView(self.api).read_config(self.guest).lock:
                 self.api.put(f"{self.path}/config", delete="lock", skiplock=True)
             self.stop()
             self.api.delete(self.path)

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import re
 
+from ..guests.devices import UNUSED_SLOT
 from ..resources.backups.saved import Saved
 
 # Networks, devices of the node, and programs that would run there
 _OUTSIDE = re.compile(
-    r"(?:net|vlan|hostpci|usb|parallel|virtiofs|dev|unused)\d+|args|hookscript|ivshmem|startup|vmstate|lxc\..*"
+    rf"(?:net|vlan|hostpci|usb|parallel|virtiofs|dev)\d+|{UNUSED_SLOT}|args|hookscript|ivshmem|startup|vmstate|lxc\..*"
 )
 # Raw settings that a container needs to boot, and that name nothing on the node
 _INSIDE = re.compile(r"lxc\.(?:idmap|init\..*|signal\..*|environment.*|cap\..*|apparmor\.profile|prlimit\..*)")

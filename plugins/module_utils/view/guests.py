@@ -13,7 +13,7 @@ from functools import cache, cached_property
 from ..core.errors import ApiError, ProxmoxError
 from ..guests.config import GuestConfig, Section
 from ..guests.guest import BACKUP_LOCK, CONTAINER, KINDS, VM, Guest, GuestKind
-from ..guests.values import get_switch, get_table, get_text
+from ..guests.values import get_number, get_switch, get_table, get_text
 from .answers import Row
 from .ha import QUEUED
 from .storages import StorageView
@@ -101,7 +101,11 @@ class GuestView(StorageView):
         return GuestConfig.from_pending_rows(self._read_rows(f"{guest.path}/pending"))
 
     def list_snapshots(self, guest: Guest) -> list[str]:
-        return sorted(self._read_table(f"{guest.path}/snapshot", "name").keys() - {"current"})
+        return sorted(self.read_snapshot_times(guest))
+
+    def read_snapshot_times(self, guest: Guest) -> dict[str, int]:
+        rows = self._read_table(f"{guest.path}/snapshot", "name")
+        return {name: get_number(row, "snaptime") or 0 for name, row in rows.items() if name != "current"}
 
     def has_feature(self, guest: Guest, feature: str) -> bool:
         return bool(self._read_row(f"{guest.path}/feature", feature=feature).get("hasFeature"))

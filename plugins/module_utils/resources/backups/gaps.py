@@ -11,18 +11,19 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ...api.connection import Api
 from ...core.findings import listed
 from ...core.grouping import Sentence
+from ...guests.guest import Guest
+from ...view.cluster import ClusterView
 from .saved import Saved, Volume
 
 # a running container takes no change of a mount point (vmconfig_hotplug_pending in PVE/LXC/Config.pm)
 DECIDE = "Set backup: true, or backup: false to leave it out on purpose, and restart the container"
 
 
-def in_force(api: Api, kind: str, node: str, vmid: int | str) -> Saved:
+def in_force(view: ClusterView, guest: Guest) -> Saved:
     """Return the configuration that a backup would go by: the one without pending changes."""
-    return Saved.of(kind, api.get(f"/nodes/{node}/{kind}/{vmid}/config", current=True))
+    return Saved.of(guest.kind.type, view.read_config(guest, current=True).settings)
 
 
 def _with_data(guest: Saved) -> list[Volume]:

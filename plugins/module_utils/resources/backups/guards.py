@@ -18,8 +18,8 @@ from ...core.effects import Declared
 from ...core.errors import ApiError, InputError
 from ...core.findings import Finding, Invalid, listed
 from ...core.grouping import Sentence
+from ...guests.guest import CONTAINER, KINDS, Guest
 from ...view.cluster import ClusterView
-from ..cluster import KINDS
 from . import gaps
 from .catalog import Backup, Catalog, reason
 from .taking import not_recent
@@ -61,7 +61,7 @@ class Predecessors:
                 except Invalid:
                     same = True
                 if same:
-                    self.found.append(Predecessor(f"{KINDS[kind]} {vmid} {name}".strip(), backup))
+                    self.found.append(Predecessor(f"{KINDS[kind].noun} {vmid} {name}".strip(), backup))
         yield from (Finding("", f"New guests may have backups, but {text}", warning=True) for text in catalog.problems)
 
     def changes(self, kind: str) -> list[Declared]:
@@ -87,8 +87,8 @@ def unsaved(api: Api, kind: str, removals: Sequence[Change], max_age: str) -> It
     catalog = Catalog(ClusterView(api), vmids=[int(one.key) for one in removals])
     for change in removals:
         node = change.present.raw["location"] if change.present else ""
-        guest = gaps.in_force(api, kind, node, change.key)
-        title = f"{KINDS[kind]} {change.key} {guest.name}".strip()
+        guest = gaps.in_force(catalog.view, Guest(change.key, KINDS[kind], node))
+        title = f"{KINDS[kind].noun} {change.key} {guest.name}".strip()
         backup = catalog.recent(int(change.key), guest, since)
         if backup is None:
             problem = not_recent(catalog, int(change.key), title, max_age)
@@ -115,7 +115,7 @@ def undecided(api: Api, rows: Iterable[Mapping[str, Any]], pending: Mapping[str,
             found.append(gaps.warning(row["vmid"], title, slots, f". {gaps.DECIDE}"))
         if mounts and (node := pending.get(str(row["vmid"]))):
             wanted = {slot for slot, one in mounts if one.get("backup") and "storage" in one}
-            now = gaps.left_out(gaps.in_force(api, "lxc", node, row["vmid"]))
+            now = gaps.left_out(gaps.in_force(ClusterView(api), Guest(str(row["vmid"]), CONTAINER, node)))
             if waiting := [one for one in now if one.slot in wanted]:
                 found.append(gaps.warning(row["vmid"], title, waiting, " until it restarts"))
     return found

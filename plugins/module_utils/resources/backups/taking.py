@@ -24,7 +24,7 @@ from ...view.cluster import ClusterView
 from ..guests.actions import about, check_lock, each, find_named
 from . import gaps
 from .catalog import Backup, Catalog
-from .saved import COPY_NOTE, Saved
+from .saved import COPY_NOTE
 
 ARGUMENTS: dict[str, Any] = {
     "guests": {
@@ -43,10 +43,6 @@ ARGUMENTS: dict[str, Any] = {
 }
 # Copying large disks takes hours
 PATIENCE = 24 * 3600
-
-
-def _configuration(view: ClusterView, guest: Guest) -> Saved:
-    return Saved.of(guest.kind.type, view.read_config(guest, current=True).settings)
 
 
 @dataclass
@@ -141,7 +137,7 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
     judge(module, findings)
     with collecting(module.warn) as warn:
         for guest in found:
-            if left_out := gaps.left_out(_configuration(catalog.view, guest)):
+            if left_out := gaps.left_out(gaps.in_force(catalog.view, guest)):
                 warn(gaps.warning(int(guest.vmid), guest.title, left_out))
     due = [one for one in work if not one.backup or one.attributes]
     changes = [one.summary() for one in due]
@@ -191,7 +187,7 @@ def _items(view: ClusterView, options: Mapping[str, Any]) -> list[Mapping[str, A
 def _recent(catalog: Catalog, guest: Guest, max_age: str | None) -> Backup | None:
     if max_age is None:
         return None
-    now = _configuration(catalog.view, guest)
+    now = gaps.in_force(catalog.view, guest)
     backup = catalog.recent(int(guest.vmid), now, time.time() - units.read_age(max_age))
     return backup if backup and not gaps.missing(now, catalog.saved(backup)) else None
 

@@ -166,7 +166,8 @@ class GuestFirewall(WithLists):
         for item in (one for one in items if one.values.get("addresses") and one.key in self._guests):
             if any(map(shared_addresses.filters, (item.values, self._rows[item.key]))):
                 addresses = item.values["addresses"]
-                self._interfaces[tuple(addresses)] = _interface(self._config(api, item.key), addresses)
+                config = ClusterView(api).read_config(self._guests[item.key])
+                self._interfaces[tuple(addresses)] = _interface(config.settings, addresses)
         self._given = {item.key: self._with_unknown(item) for item in items}
         return list(self._given.values())
 
@@ -258,17 +259,11 @@ class GuestFirewall(WithLists):
     def _without_effect(self, api: Api, change: Change) -> Iterator[Finding]:
         if ClusterView(api).is_offline(self._guests[change.key].node):
             return
-        interfaces = [
-            str(text) for name, text in self._config(api, change.key).items() if re.fullmatch(r"net\d+", name)
-        ]
-        if interfaces and not any("firewall=1" in text.split(",") for text in interfaces):
+        nics = ClusterView(api).read_config(self._guests[change.key]).nics.values()
+        if nics and not any(nic.firewall for nic in nics):
             problem = f"no effect, because no interface of {self._guests[change.key].title} uses the firewall"
             general = "no effect, because no interface of the guest uses the firewall"
             yield change.finding("enable", problem, "Set firewall: true in its networks", warning=True, general=general)
-
-    def _config(self, api: Api, vmid: str) -> Row:
-        config: Row = api.get(f"{self._guests[vmid].path}/config")
-        return config
 
     def _present_rules(self, vmid: str) -> Sequence[Rule]:
         found: Sequence[Rule] = self._rows.get(vmid, {}).get("rules", ())

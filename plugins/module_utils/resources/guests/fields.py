@@ -14,6 +14,7 @@ from ...core.identifiers import GUEST, NODE
 from ...core.kinds import BOOL, INT, LIST, NOTES, NUMBER, SET, TAGS, VMIDS, Kind, properties, within
 from ...core.parsers import read_address
 from ...core.resource import Field
+from ...guests.devices import DISK_BUSES
 from .options import rebuild_time
 from .slots import Entry, keyed
 
@@ -112,7 +113,7 @@ FIELDS = (
         " specify one. If the list contains V(ipconfig) or V(sshkeys), that option is skipped for a VM without a cloud-init"
         " drive.",
         SET,
-        pattern="(ide|sata|scsi|virtio|net)[0-9]+|ipconfig|sshkeys",
+        pattern=f"({'|'.join(DISK_BUSES)}|net)[0-9]+|ipconfig|sshkeys",
         meaning="the slot of a disk or network interface, ipconfig or sshkeys",
         transient=True,
     ),

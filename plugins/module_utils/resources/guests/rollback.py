@@ -21,7 +21,7 @@ from ...core.effects import DESTROYS, INTERRUPTS
 from ...core.findings import Finding, listed, missing
 from ...guests import storage_types
 from ...guests.config import Section
-from ...guests.devices import find_storage
+from ...guests.devices import UNUSED_SLOT, find_storage
 from ...guests.guest import Guest
 from ...view.cluster import ClusterView
 from ..replication import runs
@@ -44,7 +44,7 @@ ARGUMENTS: dict[str, Any] = {
 }
 # What is no setting, is made anew, or is secret
 _LEFT_OUT = re.compile(
-    r"digest|description|lock|parent|snaptime|vmstate|vmgenid|running.*|unused\d+|cipassword|lxc", re.ASCII
+    f"digest|description|lock|parent|snaptime|vmstate|vmgenid|running.*|{UNUSED_SLOT}|cipassword|lxc", re.ASCII
 )
 
 
@@ -97,7 +97,7 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
 
 
 def _problems(view: ClusterView, guest: Guest, name: str, allow: Collection[str]) -> Iterator[Finding]:
-    times = {row["name"]: row["snaptime"] for row in view.api.get(f"{guest.path}/snapshot") if row["name"] != "current"}
+    times = view.read_snapshot_times(guest)
     if name not in times:
         yield Finding("snapshot", missing("snapshot", name, times), pending=True)
         return

@@ -34,7 +34,7 @@ def find_reason_to_keep(api: Api, job_id: str, target: str) -> str:
     home = guest.node
     if home not in view.online_nodes:
         return "the guest's node is offline"
-    configured = copies.replicated(gaps.in_force(api, guest.kind.type, home, vmid)).values()
+    configured = copies.replicated(gaps.in_force(view, guest)).values()
     listings = view.find_replicas(target, vmid)
     on_target = set().union(*listings.values())
     # a target that cannot be asked now carries out the removal when it is back

@@ -19,7 +19,6 @@ from ....api.connection import Api
 from ....core import task_warnings
 from ....core.errors import ApiError, InputError, TaskError
 from ....core.wait import repeat
-from ....guests.config import Section
 from ....guests.devices import find_storage
 from ....guests.guest import Guest
 from ....guests.volume_id import VolumeId
@@ -134,12 +133,12 @@ def apply_pending(api: Api, path: str, earlier: Collection[str]) -> None:
         _repeat_after_timeout(partial(api.post, f"{path}/config", delete=removed or None, **settings))
 
 
-def finish_template(api: Api, path: str) -> None:
+def finish_template(api: Api, guest: Guest) -> None:
     """Convert the remaining disks of a VM. Proxmox calls it a template before it converts the first one."""
-    for slot, disk in sorted(Section.from_answer(api.get(f"{path}/config")).disks.items()):
+    for slot, disk in sorted(ClusterView(api).read_config(guest).disks.items()):
         volume = VolumeId.parse(disk.location)
         if disk.holds_data and volume and not volume.is_base:
-            _repeat_after_timeout(partial(api.post, f"{path}/template", disk=slot))
+            _repeat_after_timeout(partial(api.post, f"{guest.path}/template", disk=slot))
 
 
 class Leftovers:

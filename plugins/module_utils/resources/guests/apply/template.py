@@ -19,7 +19,7 @@ def convert_to_template(api: Api, guest: Guest) -> None:
     except TaskError as error:
         if guest.kind is not VM or not lock_timeouts.has_timed_out(error):
             raise
-        lock_timeouts.finish_template(api, guest.path)
+        lock_timeouts.finish_template(api, guest)
     if guest.kind is CONTAINER:
         # Proxmox does not tell the task, which only then has checked the storages
         (task,) = ClusterView(api).list_tasks(guest.node, typefilter="vztemplate", vmid=guest.vmid, limit=1)
