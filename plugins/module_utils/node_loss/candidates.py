@@ -13,6 +13,7 @@ from math import inf
 
 from ..core.errors import ProxmoxError
 from ..core.findings import Invalid, listed
+from ..guests.devices import find_storage
 from ..guests.guest import Guest
 from ..guests.needs import Needs
 from ..lease.losses import Affected
@@ -177,7 +178,8 @@ class Candidates:
     def _judge(self, candidate: Candidate) -> None:
         ignored = ["newer data"] if candidate.needs_backup else ["newer data", "space"]
         # the listing of a CephFS hangs while its Ceph is down
-        if self._outage.request.only_moves or self._outage.is_ceph_silent:
+        has_shared = any(self._view.get_storage(find_storage(volume)).is_shared for volume in self.needs.snippets)
+        if self._outage.is_ceph_silent or (self._outage.request.only_moves and has_shared):
             ignored.append("snippet")
         is_defined = all(self._view.get_storage(name).is_defined_for(candidate.node) for name in self.needs.storages)
         for obstacle in list_obstacles(self._view, self.needs, candidate.node, ignored):

@@ -65,7 +65,7 @@ class LiveState:
         self._silent: set[str] = set()
 
     def nodes(self) -> set[str]:
-        return set(self._view.nodes)
+        return {*self._view.nodes, *self._forecast.joining}
 
     def guest(self, vmid: str) -> KnownGuest | None:
         if vmid in self._forecast.guests:
