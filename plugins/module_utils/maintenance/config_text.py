@@ -85,8 +85,8 @@ def _with_volume(setting: str, old: str, new: str, size: str) -> str:
     return ",".join([*words, *([f"size={size}"] if size else [])])
 
 
-def rewrite_config(machine: Machine, guest: Guest, edits: Mapping[str, str | None]) -> None:
-    """For a guest whose node was lost. Its stale lock is removed, too."""
+def rewrite_config(machine: Machine, guest: Guest, edits: Mapping[str, str | None]) -> bool:
+    """For a guest whose node was lost. Its stale lock is removed, too. Return whether the file has changed."""
     if (before := machine.read(guest.config_file)) is None:
         raise ProxmoxError(f"it has left {guest.node} meanwhile. Run again")
     text = without_stale_lock(before)
@@ -94,6 +94,7 @@ def rewrite_config(machine: Machine, guest: Guest, edits: Mapping[str, str | Non
         text = edit(text, edits)
     if text != before:
         write(machine.path(guest.config_file), text)
+    return text != before
 
 
 def move_config(machine: Machine, guest: Guest, node: str) -> None:

@@ -13,7 +13,7 @@ from functools import partial
 
 from ..control import ha, power
 from ..control.start_order import Start, group_by_order, start_in_order
-from ..core import workers
+from ..core import wording, workers
 from ..core.errors import ApiError, ProxmoxError, TaskError
 from ..core.findings import listed
 from ..core.wait import Deadline, despite_lost_answers
@@ -61,6 +61,8 @@ class Mover:
         for rescue in rescues:
             if rescue.action == STAY and self._outage.view.is_online(rescue.node):
                 self._hand_over(rescue.guest)
+                if rescue.is_hopeless and rescue.node in self._outage.request.nodes:
+                    self._forget_start(rescue.guest)
 
     def _bring_and_start(self, rescues: Sequence[Rescue]) -> None:
         limit, by_vmid = self._outage.request.workers, {rescue.guest.vmid: rescue for rescue in rescues}
@@ -118,7 +120,8 @@ class Mover:
         guest = rescue.guest
         if rescue.action == KEEP:
             if self._ledger.state.rejoining.get(guest.node) and not self._outage.is_being_changed(guest):
-                rewrite_config(self._machine, guest, rescue.edits)
+                change = wording.item("repair", f"the configuration of {guest.title}")
+                self._ledger.make(change, partial(rewrite_config, self._machine, guest, rescue.edits))
             return
         with self._ledger.making(rescue.change(rescue.action)):
             if self._ledger.state.guests[guest.vmid].ha_state:
@@ -216,8 +219,11 @@ class Mover:
                 power.start(self._api, guest)
             except (ApiError, TaskError) as error:
                 raise ProxmoxError(f"it does not start on {guest.node}: {reason(error)}") from error
+        self._forget_start(guest)
+        self._hand_over(guest)
+        return True
+
+    def _forget_start(self, guest: Guest) -> None:
         if affected := self._ledger.state.guests.get(guest.vmid):
             with self._ledger.editing():
                 affected.start = False
-        self._hand_over(guest)
-        return True

@@ -19,6 +19,9 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.action import ActionBase
 
+from ...module_utils.core import wording
+from ...module_utils.core.errors import without_all_clear
+from ...module_utils.core.history.recorder import RECEIPT
 from ...module_utils.lease.identity import VARIABLE, Run
 from ...module_utils.operations import locking
 
@@ -45,9 +48,19 @@ class PartOfRun(ActionBase):
         # More than once, because the waiting module of another killed run may get the lock first
         while (ended := _dead_holder(result, run)) and ended != run.ended:
             run = dataclasses.replace(run, ended=ended)
-            result = attempt(run)
+            result = _joined(result, attempt(run))
         result.pop("holder", None)
         return result
+
+
+def _joined(first: Mapping[str, Any], second: dict[str, Any]) -> dict[str, Any]:
+    """A module may have changed something before it needed the lock."""
+    if not first.get("changed"):
+        return second
+    joined = {key: first[key] for key in first.keys() & {RECEIPT}} | second
+    if "msg" in second:
+        joined["msg"] = without_all_clear(str(second["msg"]))
+    return {**joined, "changed": True, "done": [*wording.done(first), *wording.done(second)]}
 
 
 def this_run(variables: Mapping[str, Any]) -> Run:

@@ -203,8 +203,11 @@ def host_of(host: Host, node: str) -> str | None:
 @PHASE.step("guest_restore")
 def guests(host: Host) -> Work:
     """Each node restores its own. Those outside of the play are left to the first."""
-    nodes = {node: host_of(host, node) or host.run.play[0] for node in {job["node"] for job in _jobs(host)}}
-    own = [job for job in _jobs(host) if nodes[job["node"]] == host.name and not host.run.check_mode]
+    # also a host that has just failed in this task, or another one would repeat its restores
+    answers = {name: host.run.host(name).result(READ) for name in host.run.variables["ansible_play_hosts_all"]}
+    hosts = {answer["node"]["hostname"]: name for name, answer in answers.items() if "node" in answer}
+    first = next(iter(hosts.values()), None)
+    own = [job for job in _jobs(host) if hosts.get(job["node"], first) == host.name and not host.run.check_mode]
     for number, job in enumerate(own, 1):
         arguments = {"guests": [_item(job)], "defer_start": True, **_options(host)}
         yield Call(arguments, item=job["vmid"], returns={"progress": f"{number} of {len(own)}"})

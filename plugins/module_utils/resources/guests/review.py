@@ -118,7 +118,8 @@ class Review:
             return
         yield from self._definition.problems(self._api, changes)
         yield from _run_checks([storage_names.check_storage_names], self.plans.values(), self._view)
-        yield from _run_checks([settings.check_name, settings.check_lock], self.plans.values(), self._view)
+        checks = [settings.check_name, settings.check_lock, settings.check_ha_state]
+        yield from _run_checks(checks, self.plans.values(), self._view)
         for plan in self._list_staying():
             yield from self._review_settings(plan)
         yield from self._review_pools()

@@ -73,8 +73,23 @@ def test_change_waits_for_the_end_of_a_backup(node, item, write):
 
 def test_lock_without_a_task_ends_the_run(node):
     node.write(FILE, "lock: backup\n")
-    assert "qm unlock 340" in node.module(VirtualMachine, config=[{"vmid": "340", "cores": 2}])["msg"]
+    config = [{"vmid": "339"}, {"vmid": "340", "cores": 2}]
+    assert "qm unlock 340" in node.module(VirtualMachine, config=config, check=True)["warnings"][-1]
+    assert "qm unlock 340" in node.module(VirtualMachine, config=config)["msg"]
     assert node.writes == []
+
+
+def test_start_in_the_ha_state_error_is_refused_at_once(node):
+    node.write(FILE, "name: web\n")
+    send = node.send
+
+    def failed(method, path, params, timeout):
+        answer = send(method, path, params, timeout)
+        return [row | {"hastate": "error"} for row in answer] if path == "/cluster/resources" else answer
+
+    node.send = failed
+    result = node.module(VirtualMachine, config=[{"vmid": "340", "running": True}])
+    assert "ha-manager set vm:340 --state disabled" in result["msg"] and node.writes == []
 
 
 @pytest.mark.parametrize("size", ["9K", "528K", "8M"])

@@ -185,6 +185,27 @@ def test_a_vm_that_does_not_fit_stays_off_when_its_node_is_back(site):
     assert "has too little free memory" in guest["text"] and not site.runs(102)
 
 
+def test_a_guest_without_any_copy_keeps_no_record_open(site):
+    site.add_vm(102, "files", "local")
+    site.kill("pve3")
+    for file in (site.base / "pve3/var/lib/vz/images").glob("*/*"):
+        file.unlink()
+    for record in records.of_storage("local", node="pve3"):
+        records.drop(record.volid, "pve3")
+    site.recover(state="rejoining", running=["102"])
+    site.set_offline()
+    assert "No copy of it has survived" in site.recover()["guests"][0]["text"]
+    assert site.record() == State()
+
+
+def test_the_removal_of_a_stale_lock_is_a_change(site):
+    site.write("nodes/pve3/qemu-server/101.conf", "name: web\nlock: backup\n")
+    site.kill("pve3")
+    site.recover(state="rejoining")
+    site.set_offline()
+    assert site.recover()["other_changes"] == ["repair the configuration of VM 101 web"]
+
+
 def test_a_node_that_never_returns_is_removed(site):
     with_failed_over_guest(site)
     site.write("nodes/pve3/qemu-server/104.conf", "name: notes\nscsi0: own:vm-104-disk-0\n", volumes=False)

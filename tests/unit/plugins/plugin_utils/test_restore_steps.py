@@ -60,6 +60,16 @@ def test_a_node_that_is_off_gets_no_guest():
     assert found["guests"] == [{"vmid": 110, "name": "web", "start": True}]
 
 
+def test_no_host_repeats_the_restores_of_one_that_has_failed():
+    class HostVars(dict):
+        raw_get = dict.__getitem__
+
+    hosts = HostVars(pve2={"inventory_hostname": "pve2", READ: {"node": {"hostname": "pve2"}}})
+    plan = {"changes": [{"vmid": 110, "source": 110, "backup": "pbs:backup/vm/110", "node": "pve2"}]}
+    given = {"hostvars": hosts, "ansible_play_hosts_all": ["pve1", "pve2"], "__pve_restore_plan": plan}
+    assert not step("restore.guests", **given).calls
+
+
 def test_guests_come_back_as_ha_wants_them():
     rules = [
         {"name": "a", "how": "apart", "guests": ["vm:110", "vm:140"]},

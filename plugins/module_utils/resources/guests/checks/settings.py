@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....core.findings import Finding, missing
-from ....guests.guest import BACKUP_LOCK
+from ....guests.guest import BACKUP_LOCK, Guest
 from ....guests.options import GuestOptions
 from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
@@ -28,15 +28,35 @@ def check_name(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
         yield plan.refuse("vmid", problem, f"To rename that {noun}, set rename: true")
 
 
-def check_lock(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
-    """This only warns, because its task may end in time. The run waits for a backup, and a start resumes a hibernated VM."""
-    if plan.existing is None or plan.existing.lock in ("", BACKUP_LOCK):
+def find_stale_lock(guest: Guest, view: ClusterView) -> Iterator[Finding]:
+    """For a guest with the lock of a backup. The run waits for a running one, but would fail after a killed one."""
+    if (
+        not view.list_working_tasks(guest.node, typefilter="vzdump")
+        and view.fresh().read_config(guest).lock == BACKUP_LOCK
+    ):
+        problem = f"the {guest.kind.noun} is locked ({BACKUP_LOCK}), but no backup is running"
+        yield Finding("", problem, f"Remove the lock with '{guest.kind.tool} unlock {guest.vmid}'", pending=True)
+
+
+def check_lock(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
+    """This only warns, because its task may end in time. A start resumes a hibernated VM."""
+    if plan.existing is None or not plan.existing.lock:
+        return
+    if plan.existing.lock == BACKUP_LOCK:
+        yield from (finding.inside(plan.where) for finding in find_stale_lock(plan.guest, view))
         return
     only_switches = plan.is_removal or plan.changed == {"running"}
     if plan.existing.lock == "suspended" and only_switches:
         return
     problem = f"the {plan.kind.noun} is locked ({plan.existing.lock}), so Proxmox refuses this change"
     yield plan.warn("", problem, plan.guest.advise_on_lock())
+
+
+def check_ha_state(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
+    """HA takes no request to start or stop such a guest (check_service_state in PVE/API2/HA/Resources.pm)."""
+    if plan.existing and "running" in plan.changed and view.guests.get(plan.vmid, plan.guest).ha_state == "error":
+        hint = f"Repair it, and run 'ha-manager set {plan.guest.sid} --state disabled'"
+        yield plan.refuse_for_now("running", f"the {plan.kind.noun} is in the HA state error", hint)
 
 
 def check_firmware(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:

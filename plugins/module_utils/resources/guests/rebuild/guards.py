@@ -16,13 +16,14 @@ from ....view import volume_users
 from ....view.cluster import ClusterView
 from ...new_vmids import NewVmids
 from ...replication.copies import Replica
+from ..checks.settings import find_stale_lock
 from ..options.consent import explain_stale_consent
 from ..options.rebuild_time import OPTION
 from ..reading.settings import GuestState
 from .journal import Rebuild
 
 
-def check_old_guest(rebuild: Rebuild, old: Present, allowed: Collection[str]) -> Iterator[Finding]:
+def check_old_guest(rebuild: Rebuild, old: Present, allowed: Collection[str], view: ClusterView) -> Iterator[Finding]:
     """C(allowed): the option C(allow_rebuild)."""
     item, guest, wanted = rebuild.item, rebuild.guest, rebuild.wanted
     options, lock = parse_options(old.values), GuestState.from_row(old.raw).lock
@@ -38,7 +39,9 @@ def check_old_guest(rebuild: Rebuild, old: Present, allowed: Collection[str]) ->
     if options.protection:
         hint = "First run with protection: false and without rebuild"
         yield item.finding(OPTION, f"the {guest.kind.noun} is protected", hint)
-    if lock not in ("", "suspended", BACKUP_LOCK):
+    if lock == BACKUP_LOCK:
+        yield from (item.finding(OPTION, one.problem, one.hint) for one in find_stale_lock(guest, view))
+    elif lock not in ("", "suspended"):
         yield item.finding(OPTION, f"the {guest.kind.noun} is locked ({lock})", guest.advise_on_lock())
 
 

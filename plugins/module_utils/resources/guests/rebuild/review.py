@@ -37,7 +37,7 @@ def review_destruction(
     for vmid, rebuild in rebuilds.items():
         if rebuild.old:
             attachments = attach(vmid)
-            yield from guards.check_old_guest(rebuild, rebuild.old, request.allow_rebuild)
+            yield from guards.check_old_guest(rebuild, rebuild.old, request.allow_rebuild, view)
             yield from guards.check_source(rebuild)
             yield from guards.check_dependents(rebuild, view, doomed, attachments.list_replicas(rebuild.entry.node))
             if request.require_backup is not None:

@@ -320,7 +320,7 @@ def test_every_check_has_a_case():
     names = set()
     for module in pkgutil.iter_modules(checks.__path__):
         names.update(dir(importlib.import_module(f"{checks.__name__}.{module.name}")))
-    tested = {case[0].__name__ for case in CASES} | {"check_route", "check_item"}
+    tested = {case[0].__name__ for case in CASES} | {"check_route", "check_item", "check_ha_state"}
     assert {name for name in names if name.startswith("check_")} == tested
 
 

@@ -194,6 +194,20 @@ def test_lock_is_only_taken_from_a_run_that_has_ended(monkeypatch, holders, atte
     assert (sent, result) == (attempts, {"failed": True} if holders[-1] else {})
 
 
+def test_changes_before_a_second_attempt_are_reported(monkeypatch):
+    run = runs.this_run({})
+    holder = {"id": "dead", "controller": run.controller, "process": f"{run.process}0"}
+    answers = [
+        {"failed": True, "holder": holder, "changed": True, "done": ["create container 106"]},
+        {"failed": True, "msg": "Not rebuilt. Nothing was changed."},
+    ]
+    monkeypatch.setattr(runs.ActionBase, "_execute_module", lambda *_arguments, **_options: answers.pop(0))
+    action = node_module.ActionModule.__new__(node_module.ActionModule)
+    action._task = SimpleNamespace(action="baremetal.proxmox.resources", environment=[])
+    result = runs.PartOfRun._execute_module(action, task_vars={})
+    assert result == {"failed": True, "changed": True, "done": ["create container 106"], "msg": "Not rebuilt."}
+
+
 def test_owner_stays_text(monkeypatch):
     run = runs.this_run({"awx_job_id": 7, "awx_user_name": "{{ x }}'$(y)"})
     assert not set(run.encode()) & set("{}'$ ")
