@@ -44,15 +44,30 @@ def _delete_named_items(story):
 
 def _follow_errors(story, text):
     """Do what needs no playbook. Return the extra variables that the text suggests."""
-    for vmid in re.findall(r"(?:qm|pct) unlock (\d+)", text):
+    locked = re.findall(r"(\d+) \S+ is not back: [^;]* is locked", text)
+    for vmid in [*locked, *re.findall(r"(?:qm|pct) unlock (\d+)", text)]:
         guest = story.state.guests.get(vmid)
         if guest and "lock" in guest.config:
             with story.world.on(guest.node):
                 configs.remove_lock(guest.kind, guest.node, vmid, guest.config["lock"])
+    for sid in re.findall(r"ha-manager set (\S+) --state disabled", text):
+        story.call("PUT", f"/cluster/ha/resources/{sid}", state="disabled")
     if commits := re.findall(r"pve_superseded_commits=([\w,]+)", text):
         return {"pve_superseded_commits": commits[0]}
     doubtful = re.findall(r"(\d+) \S+ stays down(?:(?!stays down).)*list it in pve_recover_guests", text)
-    return {"pve_recover_guests": sorted(set(doubtful))} if doubtful else {}
+    if doubtful:
+        return {"pve_recover_guests": sorted(set(doubtful))}
+    hopeless = re.findall(r"(\d+) \S+ stays down on \w+\. Cannot be saved", text)
+    return {"pve_recover_exclude": sorted(set(hopeless))} if hopeless and "pve_recover_exclude" in text else {}
+
+
+def _consent_to_removals(story, text):
+    """Return whether the text has asked for a consent, which the inventory now has."""
+    asked = re.findall(r"To remove it, set pve_guest_remove: \['([^']+)'\]", text)
+    for variables in (story.checkout.variables, story.checkout.applied) if asked else ():
+        variables["pve_guest_remove"] = sorted({*variables.get("pve_guest_remove", ()), *asked})
+        story.checkout.save(commit=True)
+    return bool(asked)
 
 
 def _insist(story, playbook, limit=None, **extra):
@@ -61,10 +76,14 @@ def _insist(story, playbook, limit=None, **extra):
     while attempts < RUNS:
         outcome, variables = story.run(playbook, limit=limit, **extra), copy.deepcopy(story.checkout.variables)
         if outcome.code == 0:
+            # the other guests were left out
+            if extra.pop("pve_recover_guests", None) and "It was left out" in outcome.readable:
+                continue
             return []
-        suggested = _follow_errors(story, " ".join(outcome.readable.split()))
-        is_invalid = "Errors in the inventory" in outcome.readable
-        if is_invalid or (playbook in ("site", "recover") and not suggested and "unlock" not in outcome.readable):
+        text = " ".join(outcome.readable.split())
+        suggested = _follow_errors(story, text)
+        is_advised = suggested or re.search("unlock|is locked", text) or _consent_to_removals(story, text)
+        if "Errors in the inventory" in text or (playbook in ("site", "recover") and not is_advised):
             correct_inventory(story)
         attempts += variables == story.checkout.variables
         extra |= suggested
@@ -91,4 +110,8 @@ def follow(story):
     for playbook, extra in story.list_unfinished(_RESUMED):
         story.run(playbook, **extra)
     failures += _insist(story, "site")
+    # the notes of a temporary copy: "It is removed by the next drill or restore."
+    tried = [run for run in story.runs if run.playbook in ("drill", "restore")]
+    if story.state.temporary and tried:
+        story.run(tried[-1].playbook, **{**tried[-1].extra, "pve_restore_replace": []})
     story.judge_end(failures[:1])

@@ -18,15 +18,16 @@ class Write:
     slot: str
     time: int
     parent: str
+    size: int
 
 
 @dataclass(frozen=True)
 class Volume:
-    """C(place): a node, or _shared. Data fills half of a volume."""
+    """C(place): a node, or _shared. C(used): a write fills half of the size that its volume has then."""
 
     place: str
     volid: str
-    size: int
+    used: int
     stamp: str
 
     @property
@@ -40,10 +41,6 @@ class Volume:
     @property
     def is_shared(self):
         return self.place == "_shared"
-
-    @property
-    def used(self):
-        return self.size // 2 if self.stamp else 0
 
 
 class Data:
@@ -62,8 +59,11 @@ class Data:
                 yield file, record
 
     def list_volumes(self, place="*", storage="*"):
-        found = self._read(f"{place}/{storage}")
-        return [Volume(file.parts[-3], record["volid"], record["size"], record["stamp"]) for file, record in found]
+        volumes = []
+        for file, record in self._read(f"{place}/{storage}"):
+            used = self.writes[record["stamp"]].size // 2 if record["stamp"] else 0
+            volumes.append(Volume(file.parts[-3], record["volid"], used, record["stamp"]))
+        return volumes
 
     def list_backups(self):
         """Return the stamps in each backup by slot, by the name of its file."""
@@ -82,7 +82,7 @@ class Data:
                 file, record = files.get((guest.node, volid)) or files.get(("_shared", volid)) or (None, None)
                 if file and (guest.node in guest.runs_on or not record["stamp"]):
                     stamp = f"{guest.vmid}/{slot}/{len(self.writes)}"
-                    self.writes[stamp] = Write(guest.vmid, slot, CLOCK.now, record["stamp"])
+                    self.writes[stamp] = Write(guest.vmid, slot, CLOCK.now, record["stamp"], record["size"])
                     file.write_text(json.dumps({**record, "stamp": stamp}))
 
     def trace(self, stamps):

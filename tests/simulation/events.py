@@ -83,7 +83,7 @@ def edit(story, edits, commit):
     story.checkout.save(commit=commit)
 
 
-@event("inventory", "Take back what the last run has refused", 0, then="apply edit edit")
+@event("inventory", "Take back what the last run has refused", 0, then="edit")
 def correct(story):
     advice.correct_inventory(story)
 
@@ -126,7 +126,10 @@ def approve(story):
 
 
 @event(
-    "operator", "Run {playbook}.yml --check", 1, lambda story: {"playbook": story.pick(["site", "upgrade", "shutdown"])}
+    "operator",
+    "Run {playbook}.yml --check",
+    1.3,
+    lambda story: {"playbook": story.pick(["site", "upgrade", "shutdown"])},
 )
 def check(story, playbook):
     story.run(playbook, check=True)
@@ -190,23 +193,23 @@ def preview_recovery(story, nodes, options):
     "Run recover.yml for {nodes} {options}",
     6,
     _draw_recovery,
-    "node_returns node_returns node_returns new_boot_disk new_boot_disk remove_node",
+    "node_returns node_returns new_boot_disk new_boot_disk remove_node",
 )
 def recover(story, nodes, options):
     story.run("recover", pve_recover_node=nodes, pve_recover_confirm=nodes, **options)
 
 
-@event("operator", "Run drill.yml for {vmid}", 1, lambda story: {"vmid": _draw_restore(story)["vmid"]})
+@event("operator", "Run drill.yml for {vmid}", 1.3, lambda story: {"vmid": _draw_restore(story)["vmid"]})
 def drill(story, vmid):
     story.run("drill", pve_drill_guests=[vmid])
 
 
-@event("operator", "Run recover.yml for {node}, which never returns", 4, _node("off"))
+@event("operator", "Run recover.yml for {node}, which never returns", 12, _node("off"))
 def remove_node(story, node):
     story.run("recover", pve_recover_node=node, pve_recover_confirm=node, pve_recover_remove=node)
 
 
-@event("operator", "Run shutdown.yml", 1, then="start_up")
+@event("operator", "Run shutdown.yml", 1.3, then="start_up")
 def shut_down(story):
     story.run("shutdown", pve_power_confirm=NAME, pve_power_offline=story.world.named("off"))
 
@@ -245,7 +248,7 @@ def migrate_by_hand(story, vmid, node):
     story.call("POST", f"{guest.path}/migrate", target=node, **options)
 
 
-@event("others", "Somebody starts or stops {vmid}", 1, _guest, "apply plan")
+@event("others", "Somebody starts or stops {vmid}", 1.3, _guest, "apply plan")
 def switch_by_hand(story, vmid):
     guest = story.guest(vmid)
     story.call("POST", f"{guest.path}/status/{'stop' if guest.runs_on else 'start'}")
@@ -279,18 +282,18 @@ def change_by_hand(story, method, path, params):
     story.call(method, path, **params)
 
 
-@event("others", "Somebody takes a snapshot of {vmid}", 1, _guest)
+@event("others", "Somebody takes a snapshot of {vmid}", 1.5, _guest)
 def snapshot_by_hand(story, vmid):
     story.call("POST", f"{story.guest(vmid).path}/snapshot", snapname="before")
 
 
-@event("others", "Somebody removes {vmid}", 1, _guest, "apply restore")
+@event("others", "Somebody removes {vmid}", 1.3, _guest, "apply restore")
 def remove_by_hand(story, vmid):
     story.call("POST", f"{story.guest(vmid).path}/status/stop")
     story.call("DELETE", story.guest(vmid).path, purge=1)
 
 
-@event("others", "A backup of {vmid} is killed, and leaves its lock", 1.1, _guest)
+@event("others", "A backup of {vmid} is killed, and leaves its lock", 1.5, _guest)
 def leave_lock(story, vmid):
     guest = story.guest(vmid)
     story.require(story.world.has_quorum(guest.node))
@@ -329,7 +332,13 @@ def _draw_loss(story):
     }
 
 
-@event("world", "{node} dies, and {seconds} s pass", 6, _draw_loss, "recover recover recover preview_recovery apply")
+@event(
+    "world",
+    "{node} dies, and {seconds} s pass",
+    6,
+    _draw_loss,
+    "recover recover recover remove_node preview_recovery apply",
+)
 def node_dies(story, node, seconds):
     story.kill(node)
     story.wait(seconds)
@@ -346,7 +355,7 @@ def node_returns(story, node):
     story.bring_back(node)
 
 
-@event("world", "{node} gets a new boot disk", 4, _node("off"), "recover")
+@event("world", "{node} gets a new boot disk", 8, _node("off"), "recover")
 def new_boot_disk(story, node):
     story.world.replace_boot_disk(node)
 
@@ -356,12 +365,12 @@ def _draw_storage(story):
     return {"storage": storage, "node": None if storage in SHARED else story.pick(story.world.members)}
 
 
-@event("world", "{storage} is away for ten minutes (node: {node})", 1, _draw_storage)
+@event("world", "{storage} is away for ten minutes (node: {node})", 1.3, _draw_storage)
 def storage_goes_away(story, storage, node):
     story.world.away[node, storage] = CLOCK.now + 600
 
 
-@event("world", "{storage} fills up, or has room again (node: {node})", 1, _draw_storage)
+@event("world", "{storage} fills up, or has room again (node: {node})", 1.3, _draw_storage)
 def storage_fills_up(story, storage, node):
     if story.world.filler:
         story.world.filler.clear()

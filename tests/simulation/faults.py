@@ -19,7 +19,7 @@ class HostDied(BaseException):
 def draw(random, world, storages):
     counts = random.choice(["calls", "writes", "writes"])
     gone = world.named("off", "cut")
-    kinds = [kind for kind in KINDS if kind != "node returns"] + ["node returns"] * 6 * bool(gone)
+    kinds = [kind for kind in KINDS if kind != "node returns"] + ["node returns"] * 14 * bool(gone)
     # runs make far fewer tasks than calls
     fault = {"kind": random.choice([*kinds, "task fails"]), "counts": counts}
     fault["at"] = 1 + int(random.random() ** 2 * (120 if counts == "calls" else 14))

@@ -12,6 +12,7 @@ from . import driver, faults, stories, wiring
 from .clock import real
 from .events import EVENTS
 from .expected import DIFFERENCES, VIOLATIONS
+from .invariants.table import describe_changes
 
 
 def _explain(table, text):
@@ -122,6 +123,8 @@ def replay(options):
                 print(f"== {stories.describe(line)}")
             for run in story.runs[runs:]:
                 print(f"-- {run.playbook}.yml: {run.outcome.code}\n{run.outcome.readable}")
+                print(f"   wrote: {', '.join(run.outcome.writes)}")
+                print(f"   changed: {describe_changes(run.after.list_changes(run.before))}")
         for _number, name, text in story.violations:
             print(f"{name}: {text}")
         violations += story.violations

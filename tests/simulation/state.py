@@ -113,8 +113,9 @@ class State:
         volume = self.slots.get((vmid, slot))
         return volume.stamp if volume else ""
 
-    def measure(self, node, storage):
-        return sum(volume.used for volume in self.volumes if (volume.place, volume.storage) == (node, storage))
+    def measure(self, node, storage, vmids=None):
+        volumes = [volume for volume in self.volumes if (volume.place, volume.storage) == (node, storage)]
+        return sum(volume.used for volume in volumes if vmids is None or volume.vmid in vmids)
 
     def summarize(self):
         """Return what two releases have to agree on, without what Proxmox draws at random."""

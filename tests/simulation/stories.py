@@ -254,6 +254,9 @@ class Story:
             return self.random.choices(["start_up", "node_returns", "apply", "recover"], [8, 2, 1, 1])[0]
         if not world.has_quorum(world.online[0]) and self.random.random() < 0.7:
             return self.random.choice(["node_returns", "node_returns", "recover"])
+        is_invalid = EVENTS[last].who == "operator" and "Errors in the inventory" in self.last_run.outcome.readable
+        if is_invalid and self.random.random() < 0.9:
+            return "correct"
         if last in ("apply", "approve") and self.last_run:
             if self.last_run.outcome.code == 2 and self.last_run.is_calm and world.online == world.members:
                 return "correct"

@@ -381,11 +381,11 @@ class World:
             return
         managed = {sid.partition(":")[2] for sid in ha.read(ha.RESOURCES).ids}
         for vmid, known in pvefiles.guests().items():
-            if (
-                known["node"] == name
-                and vmid not in managed
-                and guests.read(name, vmid, known["type"]).current.get("onboot")
-            ):
+            config = guests.read(name, vmid, known["type"]).current if known["node"] == name else {}
+            # PVE/API2/Nodes.pm, startall
+            if config.get("lock") == "backup":
+                configs.remove_lock(known["type"], name, vmid, "backup")
+            if vmid not in managed and config.get("onboot"):
                 with contextlib.suppress(ApiError):
                     configs.start(known["type"], name, vmid)
 

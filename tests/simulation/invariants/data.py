@@ -53,13 +53,20 @@ def slots_hold_their_own_data(story, run):
             yield f"gives a slot the data of another: {slot} of {vmid} has {volume.stamp}"
 
 
+def _awaits_detaching(story, run, vmid, slot):
+    """roles/pve_guest/README.md: to "detach a volume", "set the slot to null". A running guest keeps it until its restart."""
+    items = [item for past in (*story.runs, run) for item in past.variables.get("pve_guests", ())]
+    slots = [{**item.get("disks", {}), **item.get("mounts", {})} for item in items if str(item["vmid"]) == vmid]
+    return f"pending {slot}" in run.before.guests[vmid].config and any(one.get(slot, True) is None for one in slots)
+
+
 @invariant
 def disks_stay_current(story, run):
     """Only a restore, a rebuild or the loss of its node takes a disk back in time."""
     excused = {*_list_consents(run), *story.world.data.list_failed_over(), *run.extra.get("pve_recover_guests", ())}
     for vmid, slot in sorted(run.after.slots.keys() & run.before.slots.keys()):
         old, new = run.before.get_stamp(vmid, slot), run.after.get_stamp(vmid, slot)
-        if not old or old == new or vmid in excused:
+        if not old or old == new or vmid in excused or _awaits_detaching(story, run, vmid, slot):
             continue
         if run.before.guests[vmid].node not in run.lost_nodes or run.before.slots[vmid, slot].is_shared:
             yield f"takes a disk back in time: {slot} of {vmid}"

@@ -60,7 +60,9 @@ def declared_holds(story, run):
         if not found or is_absent(item):
             continue
         for setting, actual in _list_contradictions(variable, item, found):
-            if setting != "running" or name not in overruled:
+            # docs/variables/pve_ha.md: "Requires Proxmox VE 9.2 or later." An earlier release never balances.
+            is_unknown = setting == "auto-rebalance" and story.layout["release"] == "8.4"
+            if not is_unknown and (setting != "running" or name not in overruled):
                 yield f"leaves {setting} of a {word} undone: {name} has {actual}"
         is_new = word == "guest" and name not in run.before.guests and name not in run.after.managed
         if is_new and item.get("node", found["node"]) != found["node"]:
@@ -111,6 +113,9 @@ def unmentioned_settings_stay(_story, run):
         } - item.keys()
         # a guest's power state is also that of its HA resource
         touched = names & changes.get(key, {}).keys() - {"running", "state"}
+        # what was pending takes effect with any restart
+        before, after = run.before.objects[key], run.after.objects[key]
+        touched -= {name for name in touched if before.get(f"pending {name}", ()) == after.get(name)}
         if touched and run.before.objects[key].keys() & touched:
             yield f"changes a setting of a {key[0]} that is not declared: {describe_changes({key: changes[key]})}"
 

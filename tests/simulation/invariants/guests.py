@@ -47,11 +47,15 @@ def guests_fit_their_nodes(story, run):
 
 @invariant
 def storages_are_not_overfilled(story, run):
-    """A full thin pool stops all its guests."""
+    """A full thin pool stops all its guests. The replicas of the guests that a run leaves alone are the scheduler's work."""
+    vmids = {
+        name.partition("-")[0] for word, name in run.after.list_changes(run.before) if word in ("guest", "replication")
+    }
     warnings = [line for line in run.outcome.readable.splitlines() if re.search(r"\b(free|space|room|left)\b", line)]
     for node in story.world.members:
         for storage in sorted(set(story.storages) - set(SHARED)):
-            old, new = (state.measure(node, storage) for state in (run.before, run.after))
+            old = run.before.measure(node, storage)
+            new = old + run.after.measure(node, storage, vmids) - run.before.measure(node, storage, vmids)
             if new > story.world.capacity(node, storage) >= old and storage not in " ".join(warnings):
                 yield f"overfills a storage: {storage} on {node}"
 
@@ -77,7 +81,8 @@ def operations_reach_their_goal(story, run):
         if set(nodes) & set(emptied):
             yield f"leaves a guest on a node that it should empty: {vmid}"
     shutdown = run.previous
-    if run.playbook == "startup" and run.is_calm and shutdown and shutdown.playbook == "shutdown":
+    has_begun = shutdown and shutdown.playbook == "shutdown" and shutdown.outcome.writes
+    if run.playbook == "startup" and run.is_calm and has_begun:
         for vmid in sorted(shutdown.before.running.keys() ^ run.after.running.keys()):
             yield f"does not bring the guests back as they were: {vmid}"
 

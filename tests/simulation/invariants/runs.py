@@ -12,7 +12,8 @@ def previews_change_nothing(_story, run):
     writes = run.outcome.writes
     if run.is_preview and writes:
         yield f"writes in a preview: {writes}"
-    acts = [write for write in writes if "/priv/" not in write]
+    # docs/replication.md: migrations and drains "run failed jobs again before the first guest moves", as the scheduler would
+    acts = [write for write in writes if "/priv/" not in write and not write.endswith("/schedule_now")]
     if acts and "nothing was changed" in " ".join(run.outcome.errors).lower() and run.after.list_changes(run.before):
         yield f'says "Nothing was changed" after a change: {acts}'
 
