@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import random
 import re
 import time
@@ -10,10 +11,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
+import yaml
 from preflight_under_test import Preflight, networks
 from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import load_spec
-from site_under_test import SPEC, Run, Site, difference, site
+from site_under_test import ROOT, SPEC, Run, Site, difference, site
 
 pytestmark = pytest.mark.usefixtures("impatient_ssh")
 
@@ -132,6 +134,47 @@ def test_a_fourth_machine_joins_and_nothing_else_changes(first: Site):
         "/etc/pve/priv/pve-root-ca.srl",
     }
     _assert_unchanged(grown, grown.converge())
+
+
+@pytest.mark.usefixtures("undisturbed")
+def test_a_node_without_their_bridge_gets_no_guests(tmp_path: Path):
+    """It is the emptiest one. If this test runs alone, the same run adds it to the cluster."""
+    grown = Site(Rack.bring_up(load_spec(SPEC, NAME, "trixie", 4)), skip="ceph")
+    inventory = ROOT / "inventories/rack/group_vars"
+    usual = yaml.safe_load("".join((inventory / f"{name}.yml").read_text()[3:] for name in ("pve", "guests", "ha")))
+    variables = {
+        "usual_interfaces": usual["pve_network_interfaces"],
+        "guest_bridge": [{"name": "vmbr1", "type": "bridge"}],
+        "pve_network_interfaces": "{{ usual_interfaces + ([] if inventory_hostname == 'pve4' else guest_bridge) }}",
+        "pve_guest_vms": [
+            {"vmid": vmid, "memory": 64, "running": True, "networks": {"net0": {"bridge": "vmbr1"}}}
+            for vmid in (140, 141)
+        ],
+        "pve_guests": [
+            *usual["pve_guests"],
+            {"name": "lab", "kind": "container", "vmid": 142, "bridge": "vmbr1", "image": "{{ rack_template }}"},
+        ],
+        "pve_ha_guests": [*usual["pve_ha_guests"], {"sid": "vm:141"}],
+    }
+    (tmp_path / "bridge.json").write_text(json.dumps(variables))
+    arguments = ("-e", f"@{tmp_path}/bridge.json")
+
+    def locate() -> dict[int, tuple[str, str]]:
+        rows = json.loads(
+            grown.run("pve1", ["pvesh", "get", "/cluster/resources", "--type=vm", "--output-format=json"])
+        )
+        return {row["vmid"]: (row["node"], row["status"]) for row in rows if row["vmid"] in (140, 141, 142)}
+
+    plan = " ".join(grown.converge(*arguments, playbook="plan.yml").output.split())
+    assert "HA may move the guest to pve4, but pve4 lacks the bridge vmbr1" in plan, plan
+    grown.converge(*arguments, "--skip-tags", "ha,verify")
+    places = locate()
+    assert len(places) == 3 and all(node != "pve4" and status == "running" for node, status in places.values()), places
+    home = places[140][0]
+    drain = grown.module(home, "node_maintenance", guests={"*": "interrupt"})
+    assert not drain["failed"], drain
+    assert locate()[140] in {(node, "running") for node in ("pve1", "pve2", "pve3") if node != home}
+    assert not grown.module(home, "node_maintenance", state="absent")["failed"]
 
 
 @pytest.mark.usefixtures("undisturbed")
