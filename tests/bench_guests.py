@@ -18,6 +18,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.drain import Drain
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
 from bench import row, timed
@@ -68,7 +69,9 @@ def create(cluster, number):
 
 
 def drain(cluster):
-    Drain(Api(Client(cluster)), SimpleNamespace(hostname="pve1", cli=None), {}).carry_out(600, 600)
+    Drain(
+        Api(Client(cluster)), SimpleNamespace(hostname="pve1", cli=None, read=Machine(cluster.root).read), {}
+    ).carry_out(600, 600)
     assert cluster.call("GET", "/nodes/pve1/qemu") == []
 
 
