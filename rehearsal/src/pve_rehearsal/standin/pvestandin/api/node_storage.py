@@ -48,7 +48,9 @@ def _shown(ctx: Context, params: dict[str, Any], sections: Sections, name: str) 
 
 def _entry(sections: Sections, name: str, *, formats: bool = False) -> dict[str, Any]:
     section = sections.ids[name]
-    entry = {**_information(name, section), "storage": name}
+    # the recorded answers have a volume group and a pool of Ceph that do not exist
+    information = probe.information if section["type"] in ("lvm", "rbd") else _information
+    entry = {**information(name, section), "storage": name}
     if entry["total"]:
         entry["used_fraction"] = entry["used"] / entry["total"]
     if formats and entry["enabled"]:
