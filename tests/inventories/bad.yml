@@ -3029,7 +3029,8 @@
   warnings:
     - >-
       pve1, pve2, pve3: pve_network_interfaces[bond0]: corosync runs over bond0 with slow LACP, which needs 90 s to drop a failed
-      link, while HA fences a node after 60 s. Set bond_lacp_rate to fast, and the same on the switch
+      link, while HA fences a node after 60 s. Set bond_lacp_rate to fast, and the same on the switch. To accept this, add
+      `corosync-bond-mode: REASON` to pve_validate_known
 
 # ---- alerts, the site and backup servers
 

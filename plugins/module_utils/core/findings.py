@@ -29,6 +29,7 @@ class Finding:
     pending  in check mode it does not stop a run either, because an earlier task may still provide what is missing
     absent   what is named and does not exist, after its module, such as C(storage local-lvm)
     general  the problem without what is particular to this item, for one warning about many items (C(grouping))
+    design   the ID of a design warning, by which users accept it (C(validation/design.py))
     """
 
     path: str
@@ -39,6 +40,7 @@ class Finding:
     pending: bool = False
     absent: str = ""
     general: str = ""
+    design: str = ""
 
     def __str__(self) -> str:
         return ". ".join(filter(None, [": ".join(filter(None, [self.host, self.path, self.problem])), self.hint]))

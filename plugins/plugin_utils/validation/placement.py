@@ -32,7 +32,7 @@ _SPARE = re.compile(r"^\.|~$|\.(bak|dist|example|md|off|old|orig|rej|sample|swp|
 _OF_ANY_HOST = re.compile(
     r"pve_(install|power|gather|preflight|base|alerts|security|network_confirm)_.*|pve_ceph_rgw_(?!users|buckets|remove).*"
     r"|pve_upgrade_(reboot|unlisted|remove_kernels)|pve_host_address|pve_read_timeout|pve_task_hooks|pve_verify_known"
-    r"|pve_inventory_name|pve_untracked|pve_superseded_commits|pve_upgrade_plan_approved"
+    r"|pve_inventory_name|pve_untracked|pve_superseded_commits|pve_upgrade_plan_approved|pve_validate_known"
 )
 # install.yml reads these on any machine
 _OF_INSTALLATION = re.compile(r"pve_host_(name|domain|timezone)|pve_networks|pve_network_interfaces")
@@ -168,10 +168,15 @@ def unused(
         # the name of a host may be a range
         if group not in readers or set(hosts) - variables.keys() or set(hosts) & set(readers[group]):
             continue
-        if not any(_serves(one.variable, variables[host]) for host in hosts):
-            yield one.ignored(
-                f"no host of the group `{group}` has it", f"Move it to the variables of the group `{group}`"
-            )
+        if any(_serves(one.variable, variables[host]) for host in hosts):
+            continue
+        problem, hint = f"no host of the group `{group}` has it", f"Move it to the variables of the group `{group}`"
+        if any(one.variable in variables.get(host, ()) for host in readers[group]):
+            problem, hint = f"only hosts of the group `{group}` read it", "Remove it there"
+        for_servers = "pbs_server_" + one.variable.split("_", 2)[-1]
+        if group == "pve" and for_servers in SPECS.options and set(hosts) & set(readers.get("pbs", ())):
+            problem, hint = "backup servers do not read it", f"Rename it to {for_servers}"
+        yield one.ignored(problem, hint)
 
 
 def _serves(variable: str, own: Mapping[str, Any]) -> bool:

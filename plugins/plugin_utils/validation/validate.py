@@ -17,7 +17,7 @@ from ...module_utils.core.grouping import grouped
 from ..common import ip
 from ..common.findings import sentences
 from ..preflight.limits import Rules
-from . import placement, renamed, resources, surroundings
+from . import design, placement, renamed, resources, surroundings
 from .files import ambiguous, orphans
 from .inventory import Inventory, Reader, unknown_variables
 from .rules import (
@@ -186,7 +186,7 @@ def _servers(source: Source) -> list[str]:
 def _of_server(variables: Mapping[str, Any]) -> Specs:
     """Other variables of a node may reach it through the group all, and make no sense there."""
     prefixes = ["pve_task_hooks", "pve_read_timeout", "pve_base_", "pve_alerts_", "pve_security_", "pve_verify_known"]
-    prefixes += ["pve_inventory_name", "pve_untracked", "pve_superseded_commits"]
+    prefixes += ["pve_inventory_name", "pve_untracked", "pve_superseded_commits", design.VARIABLE]
     if variables.keys() & {"pbs_server_iso", "pbs_server_media"}:
         prefixes += ["pve_install_", "pve_allow_reinstall", "pve_networks"]
     if "pbs_server_interfaces" in variables:
@@ -282,7 +282,7 @@ RULES = (
     *sdn.RULES, *firewall.RULES, *traffic.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
     *guest_pools.RULES,
     *file_backups.RULES, *restore.RULES, *accept.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
-    *order.RULES, *absent.RULES, *tracking.RULES,
+    *order.RULES, *absent.RULES, *tracking.RULES, design.mistakes,
 )  # fmt: skip
 
 
@@ -295,4 +295,4 @@ def examine(inventory: Inventory) -> list[Finding]:
         findings += backup.stagger(host)
     for rule in RULES:
         findings += rule(inventory)
-    return findings
+    return list(design.without_accepted(findings, inventory))

@@ -51,6 +51,12 @@ argument_specs:
         description: >-
           Applied commits that this checkout replaces although it does not contain them, such as those of a branch that was
           given up. What only they have declared then counts as deleted from the inventory. Set it with C(-e) for one run.
+      pve_validate_known:
+        type: dict
+        version_added: 0.7.0
+        description: >-
+          Design warnings that you accept, each with a reason. Each key is the ID that the warning names, such as
+          V(corosync-bond-mode).
       pve_read_timeout:
         type: int
         default: 180

@@ -304,7 +304,7 @@ def corosync_bonds(inventory: Inventory) -> Iterator[Finding]:
     for host in inventory if len(inventory) > 1 else ():
         links = [str(use.ip) for use in list(link_uses(host)) or main_use(host)]
         for name, finding in stack.corosync_bonds(stack.of_config(interfaces(host)), links):
-            yield replace(finding, path=f"{INTERFACES}[{name}]", host=host.name)
+            yield replace(finding, path=f"{INTERFACES}[{name}]", host=host.name, design="corosync-bond-mode")
 
 
 RULES = (main_address, duplicates, in_networks, gateways, mtus, macs, interface_lists, corosync_bonds)
