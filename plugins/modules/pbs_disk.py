@@ -60,6 +60,13 @@ options:
         description: RAID level of a ZFS pool. Defaults to V(single).
         type: str
         choices: [single, mirror, raid10, raidz, raidz2, raidz3]
+      special:
+        description:
+          - Disks for the metadata of a ZFS pool, which speed up a datastore on hard disks.
+          - They must be as redundant as the data vdevs, and cannot be removed.
+        type: list
+        elements: path
+        version_added: 0.7.0
       replace_healthy:
         description: Whether to also replace disks of a ZFS pool that have not failed.
         type: bool

@@ -31,7 +31,9 @@ def inventory(tmp_path):
 )
 @pytest.mark.parametrize("own", [{}, {"pve_backup_jobs": []}])
 def test_variable_that_no_node_gets(inventory, file, own):
-    assert inventory({file: f"---\n{JOBS}"}, **own) == ([], [f"{file}, line 2: pve_backup_jobs: {ELSEWHERE}"])
+    beside_theirs = "ignored, because only hosts of the group `pve` read it. Remove it, or merge it into theirs"
+    warning = f"{file}, line 2: pve_backup_jobs: {beside_theirs if own else ELSEWHERE}"
+    assert inventory({file: f"---\n{JOBS}"}, **own) == ([], [warning])
 
 
 @pytest.mark.parametrize(

@@ -129,3 +129,50 @@ def test_datasets_and_logins_are_checked_without_showing_a_secret(verdict):
     assert hosts_with("pve_storage_iscsi_logins[iqn.2026-01.org.example:san].p", found.errors) == ["pve2", "pve2"]
     assert hosts_with("did you mean `pve_storage_datasets`", said) == ["pve3"]
     assert "top-secret" not in str(said)
+
+
+def copying(job, source_keeps=None, copy_keeps=None):
+    """pbs1 copies its datastore store1 to its datastore copy."""
+    keeps = {"store1": source_keeps, "copy": copy_keeps}
+    return {
+        "pbs_server_datastores": [{"name": name, "path": f"/srv/{name}", "gc_schedule": "daily"} for name in keeps],
+        "pbs_server_sync_jobs": [{"id": "mirror", "store": "copy", "remote_store": "store1", **job}],
+        "pbs_server_prune_jobs": [
+            {"id": name, "store": name, "schedule": "daily", **keep} for name, keep in keeps.items() if keep
+        ],
+    }
+
+
+@pytest.mark.parametrize(
+    ("job", "source_keeps", "copy_keeps", "warning"),
+    [
+        ({}, {"keep_daily": 7}, None, "backup-copy-unpruned"),
+        ({}, None, {"keep_daily": 7, "disable": True}, "backup-copy-unpruned"),
+        ({"ns": "site"}, None, {"keep_daily": 7, "ns": "other"}, "backup-copy-unpruned"),
+        ({}, None, {"keep_daily": 7, "ns": "site"}, None),
+        ({"remove_vanished": True}, {"keep_daily": 7}, None, None),
+        ({"remove_vanished": True}, {"keep_daily": 7}, {"keep_monthly": 24}, "backup-mirror-retention"),
+        ({"remove_vanished": True}, {"keep_daily": 7, "ns": "site"}, {"keep_weekly": 8}, "backup-mirror-retention"),
+        ({"remove_vanished": True}, {"keep_monthly": 3}, {"keep_daily": 14}, None),
+        ({"remove_vanished": True}, None, {"keep_monthly": 24}, None),
+        ({}, {"keep_daily": 7}, {"keep_monthly": 24}, None),
+    ],
+)
+def test_the_retention_of_a_copy(verdict, job, source_keeps, copy_keeps, warning):
+    found = verdict(pbs1=copying(job, source_keeps, copy_keeps))
+    assert not found.errors
+    said = [one for one in found.warnings if "`backup-" in one]
+    assert [warning in one for one in said] == [True] * bool(warning)
+
+
+def test_a_backup_server_has_its_own_datasets_and_a_special_device(verdict):
+    disks = [f"/dev/disk/by-id/ata-{name}" for name in "ABCD"]
+    pool = {"name": "tank", "filesystem": "zfs", "raidlevel": "mirror", "devices": disks[:2], "special": disks[2:]}
+    datasets = [{"name": "tank/store", "properties": {"quota": "1T"}}]
+    assert not verdict(pbs1={"pbs_server_disks": [pool], "pbs_server_datasets": datasets}).errors
+    wrong = {"pbs_server_disks": [pool | {"special": disks[2:3]}], "pbs_server_datasets": [{"name": "tank//a"}]}
+    special, dataset = sorted(verdict(pbs1=wrong).errors, reverse=True)
+    assert "special: expected 2 disks" in special and "pbs_server_datasets[" in dataset
+    found = verdict(pve1={"pve_storage_datasets": datasets}, pbs1={"pve_storage_datasets": datasets})
+    (advice,) = [one for one in found.warnings if "pve_storage_datasets" in one]
+    assert "Rename it to pbs_server_datasets" in advice and "group `pve`" not in advice

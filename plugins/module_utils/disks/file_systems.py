@@ -50,6 +50,7 @@ DATASTORE_SPEC = {
     **_NAMED,
     "filesystem": {"type": "str", "choices": ["ext4", "xfs", "zfs"], "default": "ext4"},
     "raidlevel": {"type": "str", "choices": [level for level in RAID if not level.startswith("draid")]},
+    "special": _DEVICES,
 }
 STORAGE_SPEC = {
     **_NAMED,

@@ -84,6 +84,9 @@ def _pool(api: Api, disks: Disks, name: str) -> Item:
         raise Invalid("one of the disks of its pool has failed")
     vdevs = zfs.vdevs(tree)
     item = {"name": name, "devices": storage.members(disks, vdevs), "filesystem": "zfs", **storage.layout(vdevs)}
-    if item.keys() - DATASTORE_SPEC.keys() or tree["children"][1:]:
+    special = zfs.vdevs(tree, "special")
+    if len(special) == 1:
+        item["special"] = storage.members(disks, special)
+    if item.keys() - DATASTORE_SPEC.keys() or len(tree["children"][1:]) > ("special" in item):
         raise Invalid("no option describes the layout of its pool")
     return item

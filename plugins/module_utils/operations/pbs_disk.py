@@ -58,6 +58,11 @@ options:
         description: Type of the file system. V(zfs) requires a Proxmox kernel.
       raidlevel:
         description: RAID level of a ZFS pool. Defaults to V(single).
+      special:
+        description:
+          - Disks for the metadata of a ZFS pool, which speed up a datastore on hard disks.
+          - They must be as redundant as the data vdevs, and cannot be removed.
+        version_added: 0.7.0
       replace_healthy:
         description: Whether to also replace disks of a ZFS pool that have not failed.
 """

@@ -17,6 +17,7 @@ from .debian import PBS
 from .model import Call, Phase, Problem, Unknown, Work
 
 _PACKAGE = "proxmox-backup-server"
+_ZFS_MODULE = "zfs-dkms"
 _SERVICES = ("proxmox-backup", "proxmox-backup-proxy")
 # They would let backups be added or removed, or remove the remote of an interrupted pull
 _AFTER_RECOVERY = ("pbs_acl", "pbs_prune_job", "pbs_remote", "pbs_sync_job")
@@ -30,9 +31,13 @@ def _wanted(host: Host, default: Sequence[str] = ()) -> list[str]:
     return [_PACKAGE, *debian.PYTHON_PACKAGES, *tools, *values.get("pbs_server_packages", default)]
 
 
+def _list_pools(host: Host) -> list[str]:
+    return [one["name"] for one in host.values["pbs_server_disks"] if one.get("filesystem") == "zfs"]
+
+
 def _questions(host: Host) -> Data:
     paths = [one["path"] for one in host.values["pbs_server_mounts"]]
-    asked = {"packages": _wanted(host), "services": list(_SERVICES)}
+    asked = {"packages": [*_wanted(host), *([_ZFS_MODULE] if _list_pools(host) else [])], "services": list(_SERVICES)}
     return asked | ({"mounts": paths} if paths else {})
 
 
@@ -99,6 +104,20 @@ def check(host: Host) -> Work:
             " Run backup_server_recovery.yml again."
         )
     yield from PBS.problems(host, cluster_name="", installed=not _unfinished(host))
+    if _unfinished(host) and _list_pools(host) and _will_lack_zfs(host):
+        yield Problem(
+            f"{host.name}: pbs_server_disks[{_list_pools(host)[0]}].filesystem: Debian's kernel {host.node['kernel']['running']}"
+            " has no ZFS. Set pbs_server_kernel to a version of Proxmox's kernel and pbs_server_reboot: true, or use xfs."
+        )
+
+
+def _will_lack_zfs(host: Host) -> bool:
+    if host.node["packages"].get(_ZFS_MODULE) or _ZFS_MODULE in _wanted(host):
+        return False
+    gets_kernel = host.values.get("pbs_server_kernel") and (_kernel(host) or host.node["kernel"]["installed_proxmox"])
+    if gets_kernel and host.values["pbs_server_reboot"]:
+        return False
+    return host.node["kernel"]["running"].endswith(("-amd64", "-arm64"))
 
 
 @PHASE.step("node_settings")
@@ -197,6 +216,14 @@ def services(host: Host) -> Work:
 def disks(host: Host) -> Work:
     if config := host.values["pbs_server_disks"]:
         yield Call({"config": config})
+
+
+@PHASE.step("node_datasets")
+def datasets(host: Host) -> Work:
+    """In check mode, the step for the disks has neither created nor taken over its pools."""
+    if config := host.values["pbs_server_datasets"]:
+        pools = {"new_pools": _list_pools(host)} if host.run.check_mode else {}
+        yield Call({"config": config, "allow_remove": host.values["pbs_server_datasets_remove"], **pools})
 
 
 def _entry(mount: Data) -> list[str]:

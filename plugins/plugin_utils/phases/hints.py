@@ -74,15 +74,15 @@ _REMOVAL = "set allow_remove:"
 _TEXTS = ("msg", "problems", "warnings", "warned", "change", "subject")
 
 
-def with_variables(module: str, arguments: Data, answer: Data) -> Data:
+def with_variables(module: str, arguments: Data, answer: Data, step_id: str = "") -> Data:
     """Return the answer to a call with reworded messages. Changes keep their words, which approved plans rely on."""
     if module == "resources":
         return _with_texts(answer, arguments["config"])
     if module != "planned_changes" or "planned" not in answer:
-        return _with_texts(answer, [module])
+        return _with_texts(answer, [module, step_id])
     by_step: dict[str, list[str]] = {}
     for step in arguments["steps"]:
-        by_step.setdefault(step["id"], []).extend(step["modules"])
+        by_step.setdefault(step["id"], [step["id"]]).extend(step["modules"])
     lines = []
     for line in answer["planned"]:
         is_finding = line.get("kind") == "problem" or line.get("action") == "pending"
@@ -123,6 +123,8 @@ def _reworded(message: object, modules: Collection[str]) -> object:
         if module in LISTS:
             text = re.sub(rf"(?m)^(- )?(?:config|{module.removeprefix('node_')})\[", rf"\1{LISTS[module]}[", text)
             text = text.replace(_REMOVAL, f"set {LISTS[module]}_remove:")
+    if "backup_server.datasets" in modules:
+        text = text.replace(LISTS["node_datasets"], "pbs_server_datasets")
     if _REMOVAL in text:
         text = _with_removals(text, modules)
     return text

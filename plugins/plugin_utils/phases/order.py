@@ -175,6 +175,7 @@ ORDER = (
     "server_settings.again",
     "server_settings.applied",
     "backup_server.disks",
+    "backup_server.datasets",
     "backup_server.fstab",
     "backup_server.reload",
     "backup_server.mounted",

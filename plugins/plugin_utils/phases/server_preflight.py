@@ -35,7 +35,9 @@ def verdict(host: Host) -> Work:
         "interfaces": stack.of_config(values["pbs_server_interfaces"]),
         "hooks": bool(values.get("pve_task_hooks")),
         "network_state": values["pbs_server_network_state"],
-        "devices": [device for one in values["pbs_server_disks"] for device in one["devices"]],
+        "devices": [
+            device for one in values["pbs_server_disks"] for device in (*one["devices"], *(one.get("special") or ()))
+        ],
     }
     installed = bool(node_of(host.answer("server_preflight.read")).get("packages", {}).get(_PACKAGE))
     found = server.judge(host.name, result, declared, installed=installed)

@@ -16,6 +16,8 @@ from .inventory import Inventory
 VARIABLE = "pve_validate_known"
 # Inventories name these, so they never change. docs/design.md has a row for each.
 IDS = (
+    "backup-copy-unpruned",
+    "backup-mirror-retention",
     "corosync-bond-mode",
 )  # fmt: skip
 

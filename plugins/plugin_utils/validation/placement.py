@@ -172,7 +172,7 @@ def unused(
             continue
         problem, hint = f"no host of the group `{group}` has it", f"Move it to the variables of the group `{group}`"
         if any(one.variable in variables.get(host, ()) for host in readers[group]):
-            problem, hint = f"only hosts of the group `{group}` read it", "Remove it there"
+            problem, hint = f"only hosts of the group `{group}` read it", "Remove it, or merge it into theirs"
         for_servers = "pbs_server_" + one.variable.split("_", 2)[-1]
         if group == "pve" and for_servers in SPECS.options and set(hosts) & set(readers.get("pbs", ())):
             problem, hint = "backup servers do not read it", f"Rename it to {for_servers}"

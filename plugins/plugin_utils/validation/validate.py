@@ -48,6 +48,7 @@ from .rules import (
     sdn,
     servers,
     site,
+    sync_retention,
     tracking,
     traffic,
     values,
@@ -280,7 +281,7 @@ RULES = (
     *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES, *passwords.RULES,
     *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES, *relations.RULES, *controller_files.RULES,
     *sdn.RULES, *firewall.RULES, *traffic.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
-    *guest_pools.RULES,
+    *guest_pools.RULES, *sync_retention.RULES,
     *file_backups.RULES, *restore.RULES, *accept.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
     *order.RULES, *absent.RULES, *tracking.RULES, design.mistakes,
 )  # fmt: skip

@@ -14,6 +14,8 @@ pbs_server_certificate_absent: false
 pbs_server_encryption_keys_remove: []
 pbs_server_acme_accounts_remove: []
 pbs_server_disks: []
+pbs_server_datasets: []
+pbs_server_datasets_remove: []
 pbs_server_mounts: []
 pbs_server_datastores_remove: []
 pbs_server_state: merged

@@ -219,10 +219,39 @@ argument_specs:
             type: str
             choices: [single, mirror, raid10, raidz, raidz2, raidz3]
             description: ZFS RAID level. Defaults to V(single).
+          special:
+            type: list
+            elements: str
+            description: Disks for the metadata of a ZFS pool. They must be as redundant as the data vdevs, and cannot be removed.
           replace_healthy:
             type: bool
             default: false
             description: Whether to also replace disks of a ZFS pool that have not failed.
+      pbs_server_datasets:
+        type: list
+        elements: dict
+        default: []
+        description: >-
+          ZFS datasets of this server, which are set up before its datastores. Datasets and properties that are not listed stay
+          as they are.
+        options:
+          name:
+            type: str
+            required: true
+            description: Full name, such as V(tank/store). Missing parents are created.
+          properties:
+            type: dict
+            description: Native and user properties with the values of C(zfs set). V(null) makes the dataset inherit a property.
+          state:
+            type: str
+            choices: [present, absent]
+            default: present
+            description: V(absent) destroys the dataset and its snapshots, if O(pbs_server_datasets_remove) lists it.
+      pbs_server_datasets_remove:
+        type: list
+        elements: str
+        default: []
+        description: Absent datasets of O(pbs_server_datasets) that may be destroyed. One that holds a datastore is refused.
       pbs_server_mounts:
         type: list
         elements: dict

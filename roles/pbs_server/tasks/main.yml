@@ -18,6 +18,9 @@
 - name: Format empty disks, and take over those with a datastore
   baremetal.proxmox.step: {name: backup_server.disks}
 
+- name: Configure ZFS datasets
+  baremetal.proxmox.step: {name: backup_server.datasets}
+
 - name: Mount remote file systems
   ansible.builtin.include_tasks: places.yml
   when: lookup('baremetal.proxmox.due', 'backup_server.mounted')

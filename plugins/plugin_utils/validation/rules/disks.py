@@ -103,10 +103,15 @@ def _defined(host: Host, group: shared_lvm.Group) -> Iterator[Finding]:
 
 
 def datasets(inventory: Inventory) -> Iterator[Finding]:
+    yield from _datasets(list(inventory), "pve_storage_datasets")
+    yield from _datasets(list(inventory.servers.values()), "pbs_server_datasets")
+
+
+def _datasets(hosts: list[Host], variable: str) -> Iterator[Finding]:
     """One list of consents may serve all hosts."""
     absent = set()
-    for host in inventory:
-        items, findings = declared_datasets.parse(one for _place, one in host.items("pve_storage_datasets"))
+    for host in hosts:
+        items, findings = declared_datasets.parse(one for _place, one in host.items(variable))
         for item in items:
             if item.absent:
                 absent.add(item.name)
@@ -116,11 +121,11 @@ def datasets(inventory: Inventory) -> Iterator[Finding]:
                     findings.append(
                         item.finding("properties", missing("property", name, properties.KNOWN), warning=True)
                     )
-        yield from (replace(finding.inside("pve_storage_datasets"), host=host.name) for finding in findings)
-    for host in inventory:
-        for place, name in host.items("pve_storage_datasets_remove"):
+        yield from (replace(finding.inside(variable), host=host.name) for finding in findings)
+    for host in hosts:
+        for place, name in host.items(f"{variable}_remove"):
             if name not in absent:
-                problem = f"{missing('dataset', name, absent)} with state: absent in pve_storage_datasets"
+                problem = f"{missing('dataset', name, absent)} with state: absent in {variable}"
                 yield place.finding(problem, "Nothing is destroyed for this name", warning=True)
 
 

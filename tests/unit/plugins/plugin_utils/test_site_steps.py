@@ -11,8 +11,13 @@ import subprocess
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import inner_servers, server_guest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import (
+    backup_server,
+    hints,
+    inner_servers,
+    server_guest,
+)
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Host, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import postponement
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import certificate
@@ -207,3 +212,34 @@ def test_the_line_for_a_new_server_follows_its_variables_but_not_its_secrets():
 def test_unset_framing_is_not_passed_as_null():
     (call,) = arguments(run("pve1", pve_alerts_syslog=[{"server": "logs"}]), "alerts.machine")
     assert "framing" not in call["syslog"][0]
+
+
+def test_the_datasets_of_a_server_may_lie_in_its_new_pool():
+    pool = {"name": "tank", "filesystem": "zfs", "devices": ["/dev/disk/by-id/ata-A"]}
+    given = run("pbs1", pbs_server_disks=[pool], pbs_server_datasets=[{"name": "tank/store"}])
+    given.check_mode = True
+    (options,) = arguments(given, "backup_server.datasets")
+    assert (options["config"][0]["name"], options["new_pools"]) == ("tank/store", ["tank"])
+    answer = hints.with_variables("node_datasets", options, {"msg": "config[tank/store]: no"}, "backup_server.datasets")
+    assert answer["msg"] == "pbs_server_datasets[tank/store]: no"
+
+
+@pytest.mark.parametrize(
+    ("running", "variables", "lacks_zfs"),
+    [
+        ("6.12.48+deb13-amd64", {}, True),
+        ("6.12.48+deb13-amd64", {"pbs_server_kernel": "6.17.2-1-pve", "pbs_server_reboot": False}, True),
+        ("6.12.48+deb13-amd64", {"pbs_server_kernel": "6.17.2-1-pve", "pbs_server_reboot": True}, False),
+        ("6.12.48+deb13-amd64", {"pbs_server_packages": ["zfs-dkms"]}, False),
+        ("6.17.2-1-pve", {}, False),
+    ],
+)
+def test_a_new_server_needs_a_kernel_with_zfs(monkeypatch, running, variables, lacks_zfs):
+    node = {"packages": {"proxmox-backup-server": None}, "unfinished": {}}
+    node["kernel"] = {"running": running, "installed_proxmox": []}
+    monkeypatch.setattr(Host, "node", node)
+    monkeypatch.setattr(type(backup_server.PBS), "problems", lambda *_given, **_named: ())
+    host = run("pbs1", pbs_server_disks=[{"name": "tank", "filesystem": "zfs", "devices": []}], **variables).host(
+        "pbs1"
+    )
+    assert ["has no ZFS" in str(problem) for problem in backup_server.check(host)] == [True] * lacks_zfs

@@ -7,7 +7,11 @@
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.converge import create, plan
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.file_systems import FileSystem, check
+from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.file_systems import (
+    DATASTORE_SPEC,
+    FileSystem,
+    check,
+)
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import with_effects
 
 from .fake_disks import A, B, C, FakeApi, FakeDisks, Shelf, disk, layout, link, tree, vdev, wanted
@@ -117,6 +121,13 @@ def test_list_that_changed_nothing_before_still_does():
 def test_backup_server_does_not_extend():
     config = {"name": "tank", "filesystem": "zfs", "raidlevel": "mirror", "devices": [A, B, C]}
     assert "does not extend pools" in refusal(pool("mirror:AB"), shelf("mirror:AB"), *wanted(config))
+
+
+def test_backup_server_adds_a_special_mirror():
+    config = {"name": "tank", "filesystem": "zfs", "raidlevel": "mirror", "devices": [A, B], "special": [C, link("D")]}
+    assert config.keys() <= DATASTORE_SPEC.keys()
+    added = commands(pool("mirror:AB"), shelf("mirror:AB"), *wanted(config))
+    assert added == ["zpool add tank special mirror C D"]
 
 
 def test_special_vdev_grows_with_the_mirror():
