@@ -135,7 +135,7 @@ def check(story, playbook):
     story.run(playbook, check=True)
 
 
-@event("operator", "Drain {node}", 2, _node("on"), "end_maintenance")
+@event("operator", "Drain {node}", 3, _node("on"), "end_maintenance")
 def drain(story, node):
     story.run("modules", limit=node, maintenance={"guests": {"*": "interrupt"}})
 
@@ -151,7 +151,7 @@ def upgrade(story, node):
     story.run("upgrade")
 
 
-@event("operator", "Move {vmid} to {node} with guest_migrate", 3, _guest_and_node)
+@event("operator", "Move {vmid} to {node} with guest_migrate", 4, _guest_and_node)
 def migrate(story, vmid, node):
     story.run(
         "modules", limit=story.pick(story.world.online[:1]), migration={"guests": [vmid], "node": node, "restart": True}
@@ -277,7 +277,7 @@ def _draw_change(story):
     return {"method": method, "path": path, "params": params}
 
 
-@event("others", "Somebody calls {method} {path} {params}", 10, _draw_change, "apply edit")
+@event("others", "Somebody calls {method} {path} {params}", 10, _draw_change, "apply edit edit")
 def change_by_hand(story, method, path, params):
     story.call(method, path, **params)
 

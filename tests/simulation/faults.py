@@ -20,8 +20,8 @@ def draw(random, world, storages):
     counts = random.choice(["calls", "writes", "writes"])
     gone = world.named("off", "cut")
     kinds = [kind for kind in KINDS if kind != "node returns"] + ["node returns"] * 14 * bool(gone)
-    # runs make far fewer tasks than calls
-    fault = {"kind": random.choice([*kinds, "task fails"]), "counts": counts}
+    # runs make far fewer tasks and writes than calls
+    fault = {"kind": random.choice([*kinds, "task fails", "answer lost"]), "counts": counts}
     fault["at"] = 1 + int(random.random() ** 2 * (120 if counts == "calls" else 14))
     if fault["kind"].startswith("node"):
         fault["node"] = random.choice(gone if fault["kind"] == "node returns" else world.members)

@@ -269,7 +269,7 @@ class Story:
         if EVENTS[last].then and self.random.random() < (0.9 if last in ("edit", "plan", "correct") else 0.7):
             return self.random.choice(EVENTS[last].then)
         if world.online != world.members and self.random.random() < 0.3:
-            return "recover" if world.named("new") else "node_returns"
+            return "recover" if world.named("new") else self.random.choice(["node_returns"] * 3 + ["new_boot_disk"])
         if self.list_drained() and self.random.random() < 0.3:
             return "end_maintenance"
         return self.random.choices(list(weights), list(weights.values()))[0]
