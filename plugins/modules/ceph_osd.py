@@ -13,10 +13,11 @@ version_added: 0.1.0
 short_description: Manage the Ceph OSDs on the disks of a node
 description:
   - Creates OSDs on a list of disks through Proxmox's API, and waits until they are up and in.
-  - Disks are sacred. The module refuses a disk that is not empty and says what is on it, before anything is changed. It
-    wipes a disk only with both O(config[].wipe=true) on its entry and O(allow_wipe=true) for the run. It never wipes the
-    boot disk, a disk that is mounted, used as swap, part of an active RAID or ZFS pool or of a Proxmox VE storage, a disk
-    with an OSD of another or an unknown Ceph cluster, or one that cannot be read.
+  - Disks are sacred. The module refuses a disk that is not empty and says what is on it, before anything is changed.
+    It wipes a disk only with both O(config[].wipe=true) on its entry and O(allow_wipe=true) for the run. It never
+    wipes the boot disk, a disk that is mounted, used as swap, part of an active RAID or ZFS pool or of a Proxmox
+    VE storage, a disk with an OSD of an unknown Ceph cluster, or one that cannot be read. A disk of another Ceph
+    cluster also needs O(config[].wipe_fsids).
   - Identifies an OSD by the tags of its volume or by its label, not by the kernel name of the disk.
   - Creates OSDs again whose creation was interrupted. An OSD that was ever up is never touched for that.
   - Runs on the node itself, as root.
@@ -49,19 +50,21 @@ options:
         required: true
       db_device:
         description:
-          - Disk for the database (DB) of the OSD. Several OSDs can share it. It must be empty or hold only DBs and WALs
-            of this Ceph cluster, and is never wiped.
+          - Disk for the database (DB) of the OSD. Several OSDs can share it. It must be empty or hold only DBs
+            and WALs of this Ceph cluster. It is only wiped if it belongs to a cluster in O(config[].wipe_fsids).
           - Cannot be changed once the OSD exists.
         type: path
       db_size:
-        description: Size of the DB in GiB. The default is Ceph's C(bluestore_block_db_size), or else 10 % of the OSD.
+        description: Size of the DB in GiB. The default is Ceph's C(bluestore_block_db_size), or else 10 % of the
+          OSD.
         type: float
       wal_device:
-        description: Disk for the write-ahead log (WAL), as O(config[].db_device). By default, the WAL is stored with the
-          DB.
+        description: Disk for the write-ahead log (WAL), as O(config[].db_device). By default, the WAL is stored
+          with the DB.
         type: path
       wal_size:
-        description: Size of the WAL in GiB. The default is Ceph's C(bluestore_block_wal_size), or else 1 % of the OSD.
+        description: Size of the WAL in GiB. The default is Ceph's C(bluestore_block_wal_size), or else 1 % of the
+          OSD.
         type: float
       device_class:
         description:
@@ -77,19 +80,30 @@ options:
         type: int
       crush_location:
         description:
-          - 'Location in the CRUSH tree, such as V({rack: r1}) or V({root: fast}). Bucket types that are not given stay.'
+          - 'Location in the CRUSH tree, such as V({rack: r1}) or V({root: fast}). Bucket types that are not given
+            stay.'
           - Types above C(host) move the node with all its OSDs. Missing buckets are created.
           - A C(host) other than this node moves only the OSD, permanently. It can only be combined with C(root).
         type: dict
       wipe:
         description:
-          - Consent to wipe this disk, effective only together with O(allow_wipe). Without effect on an OSD of this cluster.
+          - Consent to wipe this disk, effective only together with O(allow_wipe). Without effect on an OSD of this
+            cluster.
         type: bool
         default: false
+      wipe_fsids:
+        description:
+          - FSIDs of other Ceph clusters whose data on the disks of this entry is given up, including its DB and
+            WAL devices.
+          - Effective only together with O(config[].wipe) and O(allow_wipe). The FSID of this cluster is refused.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.7.0
       replaces:
         description:
-          - Numbers of dead OSDs of this node that the new OSD replaces. They are removed first, provided that they are
-            down, their data disks are gone, and all placement groups are active without them.
+          - Numbers of dead OSDs of this node that the new OSD replaces. They are removed first, provided that they
+            are down, their data disks are gone, and all placement groups are active without them.
           - Their DBs and WALs are removed from other disks. Those of other OSDs on the same disks stay.
           - Without effect if the disk already has its OSD.
         type: list
@@ -109,15 +123,15 @@ options:
     default: false
   osds:
     description:
-      - With O(state=absent), numbers of dead OSDs of this node whose data disks are gone. Their DBs and WALs are removed
-        from other disks. Name other OSDs by their disk.
+      - With O(state=absent), numbers of dead OSDs of this node whose data disks are gone. Their DBs and WALs are
+        removed from other disks. Name other OSDs by their disk.
     type: list
     elements: int
     default: []
   cleanup:
     description:
-      - With O(state=absent), whether the disks of the removed OSDs are wiped for other uses. This also applies to a disk
-        whose OSD an interrupted run has removed already.
+      - With O(state=absent), whether the disks of the removed OSDs are wiped for other uses. This also applies
+        to a disk whose OSD an interrupted run has removed already.
       - Without it, the volumes of the OSD stay, but Proxmox overwrites the beginning of their contents.
     type: bool
     default: false
@@ -128,25 +142,28 @@ options:
     elements: int
     default: []
   timeout:
-    description: Time limit in seconds for OSDs to come up and in, and for other tasks on the disks of the node to finish.
+    description: Time limit in seconds for OSDs to come up and in, and for other tasks on the disks of the node
+      to finish.
     type: int
     default: 300
   start_failed:
     description:
       - Start OSDs whose systemd unit has failed, and wait for all OSDs.
-      - If V(false), only warn about them. A stopped OSD is still started, and gets a warning if it is not up within a minute.
+      - If V(false), only warn about them. A stopped OSD is still started, and gets a warning if it is not up within
+        a minute.
     type: bool
     default: true
   take_back_from:
     description:
-      - The name of this node, if it has been reinstalled. The OSDs on its disks start with their numbers and their data,
-        and are marked in if Ceph has marked them out by itself.
+      - The name of this node, if it has been reinstalled. The OSDs on its disks start with their numbers and their
+        data, and are marked in if Ceph has marked them out by itself.
       - Refuses an OSD that ran on another host. No disk is wiped, despite O(allow_wipe).
     type: str
     version_added: 0.6.0
   drain_timeout:
     description:
-      - Time limit in seconds until Ceph calls each of the removed OSDs safe to destroy, and all placement groups are clean.
+      - Time limit in seconds until Ceph calls each of the removed OSDs safe to destroy, and all placement groups
+        are clean.
     type: int
     default: 3600
 requirements:

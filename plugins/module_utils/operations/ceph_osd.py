@@ -35,7 +35,7 @@ description:
   - "Disks are sacred. The module refuses a disk that is not empty and says what is on it, before anything is changed. It wipes
     a disk only with both O(config[].wipe=true) on its entry and O(allow_wipe=true) for the run. It never wipes the boot disk, a
     disk that is mounted, used as swap, part of an active RAID or ZFS pool or of a Proxmox VE storage, a disk with an OSD of
-    another or an unknown Ceph cluster, or one that cannot be read."
+    an unknown Ceph cluster, or one that cannot be read. A disk of another Ceph cluster also needs O(config[].wipe_fsids)."
   - Identifies an OSD by the tags of its volume or by its label, not by the kernel name of the disk.
   - Creates OSDs again whose creation was interrupted. An OSD that was ever up is never touched for that.
   - Runs on the node itself, as root.
@@ -64,7 +64,7 @@ options:
       db_device:
         description:
           - Disk for the database (DB) of the OSD. Several OSDs can share it. It must be empty or hold only DBs and WALs of this
-            Ceph cluster, and is never wiped.
+            Ceph cluster. It is only wiped if it belongs to a cluster in O(config[].wipe_fsids).
           - Cannot be changed once the OSD exists.
       db_size:
         description: Size of the DB in GiB. The default is Ceph's C(bluestore_block_db_size), or else 10 % of the OSD.
@@ -88,6 +88,11 @@ options:
       wipe:
         description:
           - Consent to wipe this disk, effective only together with O(allow_wipe). Without effect on an OSD of this cluster.
+      wipe_fsids:
+        description:
+          - FSIDs of other Ceph clusters whose data on the disks of this entry is given up, including its DB and WAL devices.
+          - Effective only together with O(config[].wipe) and O(allow_wipe). The FSID of this cluster is refused.
+        version_added: 0.7.0
       replaces:
         description:
           - Numbers of dead OSDs of this node that the new OSD replaces. They are removed first, provided that they are down,

@@ -7,9 +7,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from typing import Any
 
-from ...module_utils.ceph.osd.disk_safety import possible_leftovers
+from ...module_utils.ceph.osd.disk_safety import by_hand, giving_up, list_uses, only_ceph, possible_leftovers
+from ...module_utils.ceph.osd.disks import GROUP
+from ...module_utils.ceph.osd.options import read_fsids
 from ...module_utils.ceph.osd.take_back import NEVER_WIPES
 from ...module_utils.core.findings import Finding
 from ...module_utils.node import architectures
@@ -127,9 +130,12 @@ def disks(machine: Machine, others: Sequence[str] = ()) -> Iterator[Finding]:
 
 
 def osds(machine: Machine) -> Iterator[Finding]:
-    """OSD disks exist, and are empty or in this cluster already. The module ceph_osd checks disks that may be wiped."""
+    """OSD disks exist, and are empty or in this cluster already, or may be wiped."""
     data: dict[str, str] = {}
     for osd in machine.osds:
+        if machine.ceph_fsid in read_fsids(osd.get("wipe_fsids")):
+            problem = f"pve_ceph_osds: wipe_fsids: {machine.ceph_fsid} is this cluster"
+            yield machine.finding("osd_device_empty", problem, "Remove it from the list")
         for key in OSD_DEVICES:
             name = osd.get(key)
             if not name:
@@ -141,14 +147,70 @@ def osds(machine: Machine) -> Iterator[Finding]:
             if key == "device" and data.setdefault(disk["device"], name) != name:
                 problem = f"{name} and {data[disk['device']]} are the same disk, {disk['device']}"
                 yield machine.finding("osd_device_unique", problem)
-            consent = key == "device" and may_wipe(machine, osd)
-            if (
-                disk["empty"] is not True
-                and not consent
-                and not _own(machine, disk)
-                and not _interrupted(machine, disk)
-            ):
-                yield _used(machine, name, disk)
+            if disk["empty"] is True or _own(machine, disk) or _interrupted(machine, disk, key):
+                continue
+            can_wipe = key == "device" or bool(_other_clusters(machine, disk) and only_ceph(disk["contents"]))
+            if can_wipe and may_wipe(machine, osd):
+                yield from _not_wiped(machine, osd, name, disk)
+            else:
+                yield _used(machine, name, disk, _advice(machine, disk, can_wipe=can_wipe))
+
+
+def _clusters(disk: dict[str, Any]) -> set[str]:
+    """The FSIDs in its labels. That of an unknown cluster is empty."""
+    labels = [entry for entry in disk["contents"] if entry["what"] in ("ceph_osd", "ceph_remains")]
+    return {(entry.get("cluster_fsid") or "").lower() for entry in labels}
+
+
+def _other_clusters(machine: Machine, disk: dict[str, Any]) -> list[str]:
+    return sorted(_clusters(disk) - {"", machine.ceph_fsid})
+
+
+def _may_have_osds(machine: Machine) -> bool:
+    """Whether this machine can have begun to create any."""
+    return bool(machine.ask("ceph", "fsid")) or machine.ask("ceph", "readable") is False
+
+
+def _prohibitions(machine: Machine, disk: dict[str, Any]) -> list[str]:
+    """Those of C(DiskSafety) that the facts tell."""
+    found = list_uses(disk)
+    groups = {entry.get("volume_group") for entry in disk["contents"]} - {None}
+    for other in machine.facts["disks"]:
+        shared = groups & {entry.get("volume_group") for entry in other["contents"]}
+        if shared and other is not disk and not (disk.get("wwn") and disk["wwn"] == other.get("wwn")):
+            found.append(f"the volume group {min(shared)} also uses {other['device']}")
+    if "" in _clusters(disk) and not _may_have_osds(machine):
+        found.append("it holds an OSD of an unknown cluster")
+    return found
+
+
+def _never_wiped(machine: Machine, disk: dict[str, Any]) -> str:
+    reasons = _prohibitions(machine, disk)
+    advice = "Choose another disk" if list_uses(disk) else by_hand(disk["device"])
+    return f"It is never wiped: {'; '.join(reasons)}. {advice}" if reasons else ""
+
+
+def _advice(machine: Machine, disk: dict[str, Any], *, can_wipe: bool) -> str:
+    if machine.declared.get("rejoining"):
+        return wipe_hint(machine)
+    if never := _never_wiped(machine, disk):
+        return never
+    if not can_wipe:
+        return f"A disk for DBs and WALs is not wiped. {by_hand(disk['device'])}"
+    if others := _other_clusters(machine, disk):
+        return f"It belongs to another Ceph cluster. {giving_up(others)} and run with -e ceph_allow_wipe=true"
+    return wipe_hint(machine)
+
+
+def _not_wiped(machine: Machine, osd: dict[str, Any], name: str, disk: dict[str, Any]) -> Iterator[Finding]:
+    """What ceph_osd would refuse despite the consent, but only after the join. A hook may still prepare the disk."""
+    is_cluster_unknown = machine.ceph_fsid is None and machine.ask("ceph", "readable") is False
+    if machine.ceph_fsid in _clusters(disk) or (is_cluster_unknown and _clusters(disk)):
+        # an OSD of this cluster stays, whatever else its disk has
+        return
+    if _prohibitions(machine, disk) or set(_other_clusters(machine, disk)) - set(read_fsids(osd.get("wipe_fsids"))):
+        finding = _used(machine, name, disk, _advice(machine, disk, can_wipe=True))
+        yield replace(finding, warning=bool(machine.declared.get("hooks")))
 
 
 def may_wipe(machine: Machine, osd: dict[str, Any]) -> bool:
@@ -173,12 +235,12 @@ def sizing(machine: Machine) -> set[str]:
     return {"cpu_virtualization", "kvm_usable", "memory", *ceph}
 
 
-def _used(machine: Machine, name: str, disk: dict[str, Any]) -> Finding:
+def _used(machine: Machine, name: str, disk: dict[str, Any], hint: str) -> Finding:
     shown = name if name == disk["device"] else f"{name} ({disk['device']})"
     if disk["empty"] is None:
         return machine.finding("osd_device_empty", f"cannot tell whether {shown} is empty: {disk['reason']}")
     found = "; ".join(f"{entry['device']}: {entry['text']}" for entry in disk["contents"])
-    return machine.finding("osd_device_empty", f"{shown} is not empty: {found}", wipe_hint(machine))
+    return machine.finding("osd_device_empty", f"{shown} is not empty: {found}", hint)
 
 
 def _own(machine: Machine, disk: dict[str, Any]) -> bool:
@@ -201,9 +263,20 @@ def _own(machine: Machine, disk: dict[str, Any]) -> bool:
     return bool(cluster and found) and not foreign and not strange and not mixed
 
 
-def _interrupted(machine: Machine, disk: dict[str, Any]) -> bool:
+def _interrupted(machine: Machine, disk: dict[str, Any], key: str) -> bool:
     """Whether an interrupted creation of an OSD can have left all that is on it. C(ceph_osd) finds out."""
-    return disk["empty"] is False and bool(machine.ceph_fsid) and possible_leftovers(disk["device"], disk["contents"])
+    contents = disk["contents"]
+    if not (disk["empty"] is False and machine.ceph_fsid and possible_leftovers(disk["device"], contents)):
+        return False
+    if _may_have_osds(machine):
+        return True
+    # On a new machine, only an OSD that the cluster knows is its own. An empty volume group of Ceph can take DBs and WALs.
+    uuids = {entry["osd_fsid"].lower() for entry in contents if entry.get("osd_fsid")}
+    if uuids:
+        return machine.ceph_osds is None or bool(uuids & machine.ceph_osds.keys())
+    if any(entry.get("logical_volumes") for entry in contents):
+        return True
+    return key != "device" and any(GROUP.fullmatch(entry.get("volume_group") or "") for entry in contents)
 
 
 def find(machine: Machine, name: str | None) -> dict[str, Any] | None:

@@ -113,6 +113,10 @@ argument_specs:
           wipe:
             type: bool
             description: Wipe the disk first. Requires C(-e ceph_allow_wipe=true).
+          wipe_fsids:
+            type: list
+            elements: str
+            description: FSIDs of old Ceph clusters whose data C(wipe) may destroy, also on the DB and WAL devices of this entry.
           crush_location:
             type: dict
             description: CRUSH location by bucket type, such as C(rack), if it differs from the host's location.

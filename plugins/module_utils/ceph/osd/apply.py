@@ -6,13 +6,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import re
 from collections.abc import Sequence
 from typing import Any
 
 from ...api.client import Client
-from ...core.errors import ConnectionLost, ProxmoxError, TaskError
+from ...core.errors import CliError, ConnectionLost, ProxmoxError, TaskError
 from ...core.history import recording
 from ...core.reader import require_reader
 from ...core.wait import Deadline
@@ -106,6 +107,9 @@ class Applier:
 
     @_take.register(steps.Configure)
     def _configure(self, step: steps.Configure) -> None:
+        if step.first:
+            prefix, arguments = step.first
+            self.ceph.command(prefix, **arguments)
         self.ceph.command(step.prefix, **dict(step.arguments))
 
     # Creating
@@ -195,7 +199,7 @@ class Applier:
 
     @_take.register(steps.Wipe)
     def _wipe_disk(self, step: steps.Wipe) -> None:
-        self._wipe(step.disk)
+        self._wipe(step.disk, step.given_up)
 
     def _purge(self, osd: Osd) -> None:
         """The monitors refuse this for an OSD that was ever up (ceph, src/mon/OSDMonitor.cc)."""
@@ -205,7 +209,7 @@ class Applier:
             if osd.number in OsdMap.read(self.ceph).osds:
                 raise
 
-    def _wipe(self, planned: Disk) -> None:
+    def _wipe(self, planned: Disk, given_up: Sequence[str] = ()) -> None:
         """Proxmox's own wipe, after the volume group is deactivated, and only if the disk is as it was when it was planned."""
         self.disks.read()
         disk = self.disks.all.get(planned.path)
@@ -216,13 +220,22 @@ class Applier:
             )
         for group in disk.groups:
             if group and any(one["what"] == "held" for one in disk.contents):
+                if given_up:
+                    self._zap_volumes(disk, group)
                 self.machine.cli.run(DEACTIVATE, group=group)
         self._task(self.client.put(f"/nodes/{self.client.node}/disks/wipedisk", disk=disk.path))
         self._empty(disk, but="ceph_remains")
         # Proxmox only wipes the beginning of a disk. Another cluster's label may be too new for the installed tool.
-        if any(label.fsid in (None, self.safety.osd_map.fsid) for label in self.disks.all[disk.path].labels):
+        fsids = (None, self.safety.osd_map.fsid, *given_up)
+        if any(label.fsid in fsids for label in self.disks.all[disk.path].labels):
             self.machine.cli.run(ZAP_LABELS, timeout=self.timeout, device=disk.path)
             self._empty(disk)
+
+    def _zap_volumes(self, disk: Disk, group: str) -> None:
+        """A new volume would lie on the copies of their labels. An encrypted one has no label, so the tool may fail."""
+        for volume in disk.volumes:
+            with contextlib.suppress(CliError):
+                self.machine.cli.run(ZAP_LABELS, timeout=self.timeout, device=f"/dev/{group}/{volume}")
 
     def _empty(self, disk: Disk, but: str = "") -> None:
         def probe() -> tuple[bool, Any]:

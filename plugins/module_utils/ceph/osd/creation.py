@@ -12,7 +12,7 @@ from collections.abc import Collection, Sequence
 from ..osd_map import Osd
 from . import crush, leftovers
 from .default_sizes import DefaultSizes
-from .disk_safety import DiskSafety
+from .disk_safety import DiskSafety, only_ceph
 from .disks import Disk, VolumeGroup
 from .options import GIB, OsdEntry
 from .steps import Clean, Complete, Configure, Create, Destroy, Forget, MarkIn, OsdPlan, OsdStep, Purge, Start, Wipe
@@ -44,6 +44,10 @@ class Creation(OsdPlan):
         for entry in entries:
             location = crush.problems(entry.crush_location or {}, self.node, self.osd_map)
             self.refuse(f"{entry.where}: crush_location", *location)
+            if self.osd_map.fsid in entry.wipe_fsids:
+                self.refuse(
+                    f"{entry.where}: wipe_fsids", f"{self.osd_map.fsid} is this cluster. Remove it from the list."
+                )
             disk = found.get(entry.index)
             if disk is None:
                 continue
@@ -72,11 +76,15 @@ class Creation(OsdPlan):
     def _warn_of_out(self, entry: OsdEntry, osd: Osd) -> None:
         self.warnings.append(f"{entry.where}: {osd.name} is out. To take it in, run 'ceph osd in {osd.number}'.")
 
-    def _wipe(self, entry: OsdEntry, disk: Disk) -> None:
-        if refusal := self.safety.refusal(disk, wipe=entry.wipe, allow_wipe=self.allow_wipe):
-            self.refuse(entry.where, f"the disk is not empty, found {disk.description()}. {refusal}")
-        else:
-            self.steps.append(Wipe(entry.where, disk))
+    def _wipe(self, where: str, entry: OsdEntry, disk: Disk) -> None:
+        consent = {"wipe": entry.wipe, "allow_wipe": self.allow_wipe}
+        if refusal := self.safety.refusal(disk, given_up=entry.wipe_fsids, **consent):
+            self.refuse(where, f"the disk is not empty, found {disk.description()}. {refusal}")
+        elif not self._is_wiped(disk):
+            self.steps.append(Wipe(where, disk, tuple(self.safety.other_clusters(disk))))
+
+    def _is_wiped(self, disk: Disk) -> bool:
+        return any(isinstance(step, Wipe) and step.disk.path == disk.path for step in self.steps)
 
     def _data_disks(self, entries: Sequence[OsdEntry]) -> dict[int, Disk]:
         """The data disk of each entry by its index."""
@@ -124,7 +132,7 @@ class Creation(OsdPlan):
         elif not interrupted and self.safety.only_leftovers(disk):
             self.steps.append(Clean(entry.where, None, False, (disk,)))
         elif not interrupted and disk.empty is not True:
-            self._wipe(entry, disk)
+            self._wipe(entry.where, entry, disk)
         self._replace(entry)
         self._db_devices(entry, interrupted)
         leftovers.clean_db_devices(self, entry, interrupted)
@@ -213,7 +221,11 @@ class Creation(OsdPlan):
             if disk.path in seen:
                 self.refuse(where, f"{disk.path} is also the {seen[disk.path]}.")
             seen |= dict.fromkeys((one.path for one in (disk, *self.disks.other_paths(disk))), f"{kind}_device")
-            if not self._usable(disk, interrupted):
+            if self._usable(disk, interrupted):
+                continue
+            if self.safety.other_clusters(disk) and only_ceph(disk.contents):
+                self._wipe(where, entry, disk)
+            else:
                 self.refuse(
                     where,
                     f"the disk is not empty, found {disk.description()}. It must be empty or hold only DBs and WALs of this"
@@ -246,8 +258,9 @@ class Creation(OsdPlan):
         self.steps += unused.values()
         for path, gib in asked.items():
             disk = self.disks.all[path]
-            group = self.safety.groups.get(disk.groups[0]) if disk.groups else None
-            free = group.free + self._reclaimed(disk, group) if group else disk.size if disk.empty else None
+            is_empty = disk.empty or self._is_wiped(disk)
+            group = self.safety.groups.get(disk.groups[0]) if disk.groups and not is_empty else None
+            free = group.free + self._reclaimed(disk, group) if group else disk.size if is_empty else None
             needed = gib + sum(defaults.get(path, ()))
             overhead = 0 if group else _LVM_OVERHEAD
             if free is None or needed * GIB + overhead <= free:

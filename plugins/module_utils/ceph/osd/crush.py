@@ -55,10 +55,9 @@ def _class(entry: OsdEntry, osd: Osd) -> Iterator[Configure]:
         return
     ids = (("ids", [osd.name]),)
     change = ("device_class", osd.device_class, entry.device_class)
-    if osd.device_class is not None:
-        yield Configure(osd.name, osd, "osd crush rm-device-class", ids, change)
+    first = None if osd.device_class is None else ("osd crush rm-device-class", dict(ids))
     arguments = (("class", entry.device_class), *ids)
-    yield Configure(osd.name, osd, "osd crush set-device-class", arguments, change)
+    yield Configure(osd.name, osd, "osd crush set-device-class", arguments, change, first)
 
 
 def _location(entry: OsdEntry, osd: Osd, node: str) -> Iterator[Configure]:

@@ -13,7 +13,7 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ...node.files import write
@@ -85,34 +85,28 @@ class DiskSafety:
 
     # Wiping
 
-    def refusal(self, disk: Disk, *, wipe: bool, allow_wipe: bool) -> str | None:
+    def refusal(self, disk: Disk, *, wipe: bool, allow_wipe: bool, given_up: Collection[str] = ()) -> str | None:
         """Why a disk with contents is not wiped for a new OSD; None if it may be. C(wipe): consent of its entry."""
-        if found := self.prohibitions(disk):
-            return f"It is never wiped: {'; '.join(found)}."
+        others = self.other_clusters(disk)
+        if found := self.prohibitions(disk, others):
+            advice = "" if self.in_use(disk) or not any(map(self.foreign, disk.labels)) else f" {by_hand(disk.path)}."
+            return f"It is never wiped: {'; '.join(found)}.{advice}"
+        if not set(others) <= set(given_up):
+            return f"It belongs to another Ceph cluster. {giving_up(others)} and allow_wipe: true for the run."
         if not wipe:
             return "To wipe it, set wipe: true on this entry and allow_wipe: true for the run."
         return None if allow_wipe else "The entry has wipe: true; to wipe it, also set allow_wipe: true for the run."
 
-    def prohibitions(self, disk: Disk) -> list[str]:
-        """Why the disk is never wiped, whatever the inventory says."""
-        return [*self.in_use(disk), *self._living_labels(disk)]
+    def prohibitions(self, disk: Disk, given_up: Collection[str] = ()) -> list[str]:
+        """Why the disk is not wiped, even if the other clusters with these FSIDs are given up."""
+        return [*self.in_use(disk), *self._living_labels(disk, given_up)]
+
+    def other_clusters(self, disk: Disk) -> list[str]:
+        return sorted({label.fsid for label in disk.labels if label.fsid and self.foreign(label)})
 
     def in_use(self, disk: Disk) -> list[str]:
         """What uses the disk now."""
-        facts = disk.facts
-        found = ["it is the boot disk"] if facts["boot"] else []
-        if facts["empty"] is None or (facts["reason"] and not facts["empty"]):
-            found.append(f"it cannot be inspected: {facts['reason']}")
-        if facts["read_only"]:
-            found.append("it is read-only")
-        for one in disk.contents:
-            if one["what"] in ("mounted", "swap_active", "busy"):
-                found.append(one["text"] if one["what"] != "busy" else f"{one['device']} is in use ({one['text']})")
-            elif one["what"] == "held" and one["kind"] != "logical volume":
-                found.append(one["text"])
-            elif one["what"] == "zfs" and one.get("pool") in self.storage_pools:
-                found.append(f"the ZFS pool {one['pool']} is a Proxmox VE storage")
-        return [*found, *self._lvm_use(disk)]
+        return [*list_uses(disk.facts, self.storage_pools), *self._lvm_use(disk)]
 
     def _lvm_use(self, disk: Disk) -> Iterator[str]:
         own = {one["device"] for one in disk.contents if one["what"] == "lvm"}
@@ -132,11 +126,11 @@ class DiskSafety:
             if others := sorted(set(group.devices) - own):
                 yield f"the volume group {name} also uses other devices: {', '.join(others)}"
 
-    def _living_labels(self, disk: Disk) -> Iterator[str]:
+    def _living_labels(self, disk: Disk, given_up: Collection[str]) -> Iterator[str]:
         for label in disk.labels:
             if osd := self.osd(label):
                 yield f"it holds {osd.name} of this cluster"
-            elif self.foreign(label):
+            elif self.foreign(label) and label.fsid not in given_up:
                 yield f"it holds {label.description}"
 
     # Interrupted creations
@@ -250,11 +244,44 @@ class DiskSafety:
         ]
 
 
+def list_uses(facts: Mapping[str, Any], storage_pools: Collection[str] = ()) -> list[str]:
+    """What uses a disk, as far as its entry in M(node_facts) tells."""
+    found = ["it is the boot disk"] if facts["boot"] else []
+    if facts["empty"] is None or (facts["reason"] and not facts["empty"]):
+        found.append(f"it cannot be inspected: {facts['reason']}")
+    if facts.get("read_only"):
+        found.append("it is read-only")
+    for one in facts["contents"]:
+        if one["what"] in ("mounted", "swap_active", "busy"):
+            found.append(one["text"] if one["what"] != "busy" else f"{one['device']} is in use ({one['text']})")
+        elif one["what"] == "held" and one["kind"] != "logical volume":
+            found.append(one["text"])
+        elif one["what"] == "zfs" and one.get("pool") in storage_pools:
+            found.append(f"the ZFS pool {one['pool']} is a Proxmox VE storage")
+    return found
+
+
+def giving_up(fsids: Sequence[str]) -> str:
+    """The beginning of a sentence, which ends with the consent of the run."""
+    return f"To give that cluster up, set wipe: true and wipe_fsids: [{', '.join(fsids)}] on this entry"
+
+
+def by_hand(device: str) -> str:
+    return f"If nobody needs it, clear it with 'ceph-volume lvm zap --destroy {device}' or 'blkdiscard -f -z {device}'"
+
+
 def only_osd_parts(device: str, contents: Sequence[Mapping[str, Any]]) -> bool:
     """Whether a disk has nothing but volumes and labels of OSDs. C(contents): see M(node_facts)."""
     return all(
         one["what"] == "held" or (one["what"] in ("lvm", *_LABELS) and one["device"] == device) for one in contents
     ) and all(VOLUME.fullmatch(name) for one in contents if one["what"] == "lvm" for name in one["logical_volumes"])
+
+
+def only_ceph(contents: Sequence[Mapping[str, Any]]) -> bool:
+    """Whether a disk has no data besides that of OSDs, also on partitions or on volumes with other names."""
+    volumes = sum(len(one["logical_volumes"]) for one in contents if one["what"] == "lvm")
+    kinds = {one["what"] for one in contents} - {"held", "lvm", "partition", "partition_table", *_LABELS}
+    return not kinds and volumes <= sum(one["what"] == "ceph_osd" for one in contents)
 
 
 def possible_leftovers(device: str, contents: Sequence[Mapping[str, Any]]) -> bool:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
@@ -16,6 +17,7 @@ from ...core.findings import Finding, expected
 GIB = 1 << 30
 # as in PVE/API2/Ceph/OSD.pm
 SMALLEST = {"db": 1.0, "wal": 0.5}
+_FSID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 _INT_LIST = {"type": "list", "elements": "int", "default": []}
 CONFIG = {
@@ -29,6 +31,7 @@ CONFIG = {
     "osds_per_device": {"type": "int"},
     "crush_location": {"type": "dict"},
     "wipe": {"type": "bool", "default": False},
+    "wipe_fsids": {"type": "list", "elements": "str", "default": []},
     "replaces": _INT_LIST,
 }
 ARGUMENTS: dict[str, dict[str, Any]] = {
@@ -60,6 +63,7 @@ class OsdEntry:
     osds_per_device: int | None = None
     crush_location: Mapping[str, str] | None = None
     wipe: bool = False
+    wipe_fsids: tuple[str, ...] = ()
     replaces: tuple[int, ...] = ()
 
     @property
@@ -89,11 +93,17 @@ class OsdEntry:
         }
 
 
+def read_fsids(given: str | Sequence[object] | None) -> tuple[str, ...]:
+    """Ansible also takes a text with commas for a list."""
+    return tuple(str(one).strip().lower() for one in (given.split(",") if isinstance(given, str) else given or ()))
+
+
 def entries(config: Sequence[Mapping[str, Any]]) -> list[OsdEntry]:
     found = []
     for index, item in enumerate(config):
         given = {name: value for name, value in item.items() if value is not None}
         given["replaces"] = tuple(given.get("replaces", ()))
+        given["wipe_fsids"] = read_fsids(given.get("wipe_fsids"))
         if "crush_location" in given:
             given["crush_location"] = {str(kind): str(name) for kind, name in given["crush_location"].items()}
         found.append(OsdEntry(index, **given))
@@ -109,6 +119,9 @@ def problems(entry: OsdEntry) -> Iterator[Finding]:
     for option, name in {"device_class": entry.device_class, **buckets}.items():
         if name is not None and not identifiers.CRUSH.fullmatch(name):
             yield expected(identifiers.CRUSH_MEANING, name).finding.inside(option)
+    for fsid in entry.wipe_fsids:
+        if not _FSID.fullmatch(fsid):
+            yield expected("the FSID of a Ceph cluster", fsid).finding.inside("wipe_fsids")
     for kind in ("db", "wal"):
         size, device = getattr(entry, f"{kind}_size"), getattr(entry, f"{kind}_device")
         if size is not None and not device:

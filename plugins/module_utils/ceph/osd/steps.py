@@ -105,10 +105,15 @@ class Forget(OsdStep):
 
 @dataclasses.dataclass(frozen=True)
 class Wipe(OsdStep):
-    """Wipes a disk with the consent of the user."""
+    """Wipes a disk with the consent of the user. C(given_up): the FSIDs of the other clusters on it."""
 
     disk: Disk
+    given_up: tuple[str, ...] = ()
     effects = (DESTROYS,)
+
+    def subject(self) -> str:
+        clusters = f", with its data of the Ceph cluster {', '.join(self.given_up)}" if self.given_up else ""
+        return super().subject() + clusters
 
     def details(self) -> dict[str, Any]:
         return {"device": self.disk.name, "contents": self.disk.description()}
@@ -181,13 +186,18 @@ class MarkIn(OsdStep):
 
 @dataclasses.dataclass(frozen=True)
 class Configure(OsdStep):
-    """One command of Ceph, such as a new device class. C(change): (property, before, after)."""
+    """Commands of Ceph for one change. C(change): (property, before, after). C(first): a command that has to precede."""
 
     osd: Osd
     prefix: str
     arguments: tuple[tuple[str, Any], ...]
     change: tuple[str, Any, Any]
+    first: tuple[str, dict[str, Any]] | None = None
     effects = (MOVES_DATA,)
+
+    def subject(self) -> str:
+        name, old, new = self.change
+        return f"{self.osd.name}: device class {old or 'none'} -> {new}" if name == "device_class" else self.osd.name
 
     def details(self) -> dict[str, Any]:
         return {"osd": self.osd.number, "command": self.prefix, "set": {self.change[0]: self.change[2]}}

@@ -37,9 +37,9 @@ class TakeBack(Creation):
             self._warn_of_out(entry, osd)
         return found
 
-    def _wipe(self, entry: OsdEntry, disk: Disk) -> None:
+    def _wipe(self, where: str, entry: OsdEntry, disk: Disk) -> None:
         problem = f"the disk is not empty and has no OSD that this cluster knows, found {disk.description()}"
-        self.refuse(entry.where, f"{problem}. {NEVER_WIPES}.")
+        self.refuse(where, f"{problem}. {NEVER_WIPES}.")
 
 
 def _can_activate(disk: Disk) -> bool:

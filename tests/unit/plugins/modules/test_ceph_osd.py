@@ -79,7 +79,7 @@ def test_check_mode_without_a_ceph_plans_and_refuses(world: OsdWorld) -> None:
     assert planned["changes"] == [{"action": "create", "device": A}]
     assert planned["warnings"] == ["Ceph is not running here yet. The plan assumes a new cluster without any OSD."]
     refused = world.run({"device": B, "wipe": True}, check=True, allow_wipe=True)
-    assert "osd.3 of the cluster 99999999" in refused["msg"]
+    assert "wipe_fsids: [99999999" in refused["msg"]
     assert refused["failed"]
     assert "must be installed" in world.run({"device": A})["msg"]
     assert world.writes == []

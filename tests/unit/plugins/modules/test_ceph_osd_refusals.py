@@ -246,6 +246,7 @@ def read_only(world: OsdWorld, tmp_path: Path) -> None:
     world.tree.write(f"{base(world)}/ro", 1)
 
 
+GIVING_UP = f"It belongs to another Ceph cluster. To give that cluster up, set wipe: true and wipe_fsids: [{OTHER}]"
 NEVER = [
     (mounted, "mounted on /srv"),
     (mounted_partition, "mounted on /srv"),
@@ -254,14 +255,14 @@ NEVER = [
     (in_raid, "used by device"),
     (opened_luks, "used by decrypted device secret"),
     (imported_zfs, "/dev/sda is in use (opened by the kernel"),
-    (other_cluster, f"it holds osd.0 of the cluster {OTHER}"),
-    (other_cluster_volume, f"it holds osd.0 of the cluster {OTHER}"),
+    (other_cluster, GIVING_UP),
+    (other_cluster_volume, GIVING_UP),
     (unknown_cluster, f"it holds an OSD ({UUID}) of an unknown cluster"),
     (unknown_volume, f"it holds an OSD ({UUID}) of an unknown cluster"),
-    (untagged_volume_of_another_cluster, f"it holds osd.5 of the cluster {OTHER}"),
+    (untagged_volume_of_another_cluster, GIVING_UP),
     (untagged_volume_with_something, f"it holds an OSD ({UUID}) of an unknown cluster"),
-    (copied_label, f"it holds osd.0 of the cluster {OTHER}"),
-    (same_uuid_of_another_cluster, f"it holds osd.3 of the cluster {OTHER}"),
+    (copied_label, GIVING_UP),
+    (same_uuid_of_another_cluster, GIVING_UP),
     (open_volume, "the volume group data has open volumes: home"),
     (wide_group, "the volume group data also uses other devices: /dev/sdz1"),
     (unheard_group, "LVM does not report what uses the volume group data"),
@@ -285,7 +286,7 @@ def test_never(world: OsdWorld, tmp_path: Path, prepare: Callable[..., None], wh
     for check in (True, False):
         result = world.run({"device": A, "wipe": True}, allow_wipe=True, check=check)
         assert result["failed"]
-        assert "It is never wiped:" in result["msg"]
+        assert why == GIVING_UP or "It is never wiped:" in result["msg"]
         assert why in result["msg"]
         assert world.writes == []
     assert world.digest("sda") == before
@@ -308,7 +309,7 @@ def test_everything_that_is_wrong_is_told_at_once(world: OsdWorld, tmp_path: Pat
     assert len(problems) == 7
     for index, text in (
         (0, "found filesystem ext4"),
-        (1, f"of the cluster {OTHER}"),
+        (1, f"wipe_fsids: [{OTHER}]"),
         (2, "db_device: /dev/sda is the data disk of config[0]"),
         (3, "/dev/sdc is already used by config[2]"),
         (4, "/dev/disk/by-id/none does not exist"),

@@ -55,7 +55,7 @@ def osd(cluster: str = CLUSTER, device: str = "/dev/sdb") -> list[dict[str, Any]
             "osd_id": "1",
             "role": "block",
         },
-        {"device": device, "what": "held", "text": "held by the logical volume"},
+        {"device": device, "what": "held", "text": "held by the logical volume", "kind": "logical volume"},
     ]
 
 
