@@ -23,6 +23,8 @@ notes:
   - Settings in C(/etc/pve/ceph.conf) take precedence over the database. The module does not read that file.
   - 'O(state=overridden) keeps what Ceph and Proxmox set themselves: measured OSD capacities (C(osd_mclock_max_capacity_iops_*)),
     settings of manager modules (C(mgr/*)) and C(auth_allow_insecure_global_id_reclaim).'
+  - C(mon_osd_nearfull_ratio), C(mon_osd_backfillfull_ratio) and C(mon_osd_full_ratio) are set in the OSD map, and need
+    C(who=global). Removing one restores Ceph's default. O(state=overridden) keeps them.
   - The values of settings whose name looks like a secret are never shown.
 options:
   config:

@@ -141,6 +141,8 @@ osd dump:
     epoch: int
     fsid: str
     flags: str
+    full_ratio: float
+    backfillfull_ratio: float
     nearfull_ratio: float
     require_osd_release: str
     crush_node_flags: {"*": [str]}
@@ -223,6 +225,12 @@ osd set:
   arguments: {key: str}
 osd set-group:
   arguments: {flags: str, who: [str]}
+osd set-backfillfull-ratio:
+  arguments: {ratio: float}
+osd set-full-ratio:
+  arguments: {ratio: float}
+osd set-nearfull-ratio:
+  arguments: {ratio: float}
 osd tree:
   answer: {nodes: [{id: int, name: str, type: str, children: [int], crush_weight: float, device_class: str}], stray: []}
 osd unset:

@@ -13,15 +13,17 @@ from __future__ import annotations
 
 import errno
 import re
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 from ...ceph.connection import CephError
 from ...core.changes import refuse
+from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, Invalid, expected, listed
 from ...core.kinds import Kind, read_bool
 from ...core.resource import Field, Item
+from . import full_ratios
 from .common import CephResource, other_keys
 
 # Names of secrets, in Ceph itself and in the modules of its manager
@@ -134,6 +136,8 @@ class CephSetting(CephResource):
         "O(state=overridden) keeps what Ceph and Proxmox set themselves: measured OSD capacities"
         " (C(osd_mclock_max_capacity_iops_*)), settings of manager modules (C(mgr/*)) and"
         " C(auth_allow_insecure_global_id_reclaim).",
+        "C(mon_osd_nearfull_ratio), C(mon_osd_backfillfull_ratio) and C(mon_osd_full_ratio) are set in the OSD map, and need"
+        " C(who=global). Removing one restores Ceph's default. O(state=overridden) keeps them.",
         "The values of settings whose name looks like a secret are never shown.",
     )
     examples = """
@@ -181,7 +185,21 @@ class CephSetting(CephResource):
         ),
     )
 
+    # A ratio that has its default only counts as an item while it is wanted
+    wanted_ratios: Collection[str] = ()
+
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
+        return self.named(api, list(full_ratios.NAMES) if identity is None else [identity])
+
+    def named(self, api: Any, identities: Sequence[str]) -> Iterable[Mapping[str, Any]]:
+        for row in self._stored(api):
+            if f"{row['who']} {row['name']}" not in full_ratios.NAMES:
+                yield row
+        for name, ratio in full_ratios.read(api).items() if full_ratios.NAMES.keys() & identities else ():
+            if ratio != full_ratios.DEFAULTS[name] or name in self.wanted_ratios:
+                yield {"who": full_ratios.WHO, "name": name, "value": f"{ratio:f}", "secret_value": f"{ratio:f}"}
+
+    def _stored(self, api: Any) -> Iterable[Mapping[str, Any]]:
         for row in api.command("config dump"):
             name, value = str(row["name"]), str(row["value"])
             who = f"{row['section']}/{row['mask']}" if row.get("mask") else str(row["section"])
@@ -195,6 +213,9 @@ class CephSetting(CephResource):
         settings: dict[str, Mapping[str, Any] | None] = {}
         settled, findings = [], []
         for item in items:
+            if item.key in full_ratios.NAMES:
+                settled += self._settle_ratio(api, item)
+                continue
             name, values = self.place(item.key)[1], dict(item.values)
             for option, text in item.values.items():
                 if text is None:
@@ -204,6 +225,8 @@ class CephSetting(CephResource):
                 about = settings[name]
                 if about is None:
                     findings.append(item.finding("name", "Ceph has no such setting"))
+                elif name in full_ratios.DEFAULTS:
+                    findings.append(item.finding("name", "applies to the whole cluster", "Set who to global"))
                 elif "no_mon_update" in about.get("flags", ()):
                     findings.append(item.finding("name", "Ceph only reads this setting from ceph.conf"))
                 else:
@@ -216,6 +239,22 @@ class CephSetting(CephResource):
             settled.append(replace(item, values=values))
         refuse(findings)
         return settled
+
+    def _settle_ratio(self, api: Any, item: Any) -> list[Any]:
+        """Return nothing for a default that is in force."""
+        name, values = full_ratios.NAMES[item.key], dict(item.values)
+        for option, text in item.values.items():
+            if text is None:
+                continue
+            try:
+                ratio = full_ratios.parse(text)
+            except Invalid as error:
+                refuse([item.finding(option, error.finding.problem)])
+            if ratio == full_ratios.DEFAULTS[name] and ratio == full_ratios.read(api)[name]:
+                return []
+            values[option] = f"{ratio:f}"
+        self.wanted_ratios = {*self.wanted_ratios, name}
+        return [replace(item, values=values)]
 
     @staticmethod
     def _help(api: Any, name: str) -> Mapping[str, Any] | None:
@@ -239,17 +278,84 @@ class CephSetting(CephResource):
             yield Finding("value", "cannot be combined with secret_value")
         elif "value" in item and _SECRET.search(item["name"]):
             yield Finding("value", "looks like a secret", "Use secret_value, which is never shown")
+        elif item["name"] in full_ratios.DEFAULTS:
+            try:
+                full_ratios.parse(item.get("value", 1))
+            except Invalid as error:
+                yield error.finding.inside("value")
+
+    def arrange(self, changes: Sequence[Any], present: Mapping[str, Any]) -> Sequence[Any]:
+        """The ratios keep their order all the time: first the lowest of those that fall, then the highest that rise."""
+
+        def position(change: Any) -> tuple[int, int]:
+            if change.key not in full_ratios.NAMES:
+                return 0, 0
+            rank = list(full_ratios.NAMES).index(change.key)
+            return (1, rank) if _is_lowered(change) else (2, -rank)
+
+        return sorted(changes, key=position)
+
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        ratios = {full_ratios.NAMES[change.key]: change for change in changes if change.key in full_ratios.NAMES}
+        if ratios:
+            yield from _disorders(ratios, full_ratios.read(api))
+        full = ratios.get(full_ratios.FULL)
+        if full and _is_lowered(full) and (osds := full_ratios.list_fuller_osds(api, _new_ratio(full))):
+            problem = f"Ceph would stop all writes, because of the data on {listed(osds)}"
+            yield full.finding("value", problem, "Free space or add OSDs first")
+
+    def early_problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        ratios = {full_ratios.NAMES[change.key]: change for change in changes if change.key in full_ratios.NAMES}
+        return _disorders(ratios, full_ratios.DEFAULTS)
+
+    def effects(self, change: Any) -> Iterable[str]:
+        if change.key not in full_ratios.NAMES:
+            return super().effects(change)
+        # writes that fit now may be refused afterwards
+        return [INTERRUPTS] if full_ratios.NAMES[change.key] == full_ratios.FULL and _is_lowered(change) else []
+
+    def in_inventory(self, row: Mapping[str, Any]) -> bool:
+        return row["name"] in full_ratios.DEFAULTS or super().in_inventory(row)
 
     def foreign(self, row: Mapping[str, Any]) -> bool:
-        """OSDs store their capacity here, and the manager's modules their settings."""
+        """OSDs store their capacity here, and the manager's modules their settings. A full ratio may have been set by hand."""
         name = str(row["name"])
+        if name in full_ratios.DEFAULTS:
+            return True
         return name.startswith(("mgr/", "osd_mclock_max_capacity_iops_")) or (row["who"], name) in _OF_PROXMOX
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         (value,) = form.values()
-        api.tell("config set", **self.head(change.key, None), value=value)
+        if change.key in full_ratios.NAMES:
+            full_ratios.write(api, full_ratios.NAMES[change.key], _new_ratio(change))
+        else:
+            api.tell("config set", **self.head(change.key, None), value=value)
 
     update = create
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
-        api.tell("config rm", **self.head(change.key, None))
+        if change.key in full_ratios.NAMES:
+            full_ratios.write(api, full_ratios.NAMES[change.key], _new_ratio(change))
+        else:
+            api.tell("config rm", **self.head(change.key, None))
+
+
+def _new_ratio(change: Any) -> float:
+    return float(next(iter(change.to_set.values()), full_ratios.DEFAULTS[full_ratios.NAMES[change.key]]))
+
+
+def _is_lowered(change: Any) -> bool:
+    old = change.present.raw["value"] if change.present else full_ratios.DEFAULTS[full_ratios.NAMES[change.key]]
+    return _new_ratio(change) < float(old)
+
+
+def _disorders(changes: Mapping[str, Any], present: Mapping[str, float]) -> Iterator[Finding]:
+    """C(changes): by the name of their ratio."""
+    after = {**present, **{name: _new_ratio(change) for name, change in changes.items()}}
+    for lower, higher, problem in full_ratios.list_disorders(after):
+        if change := changes.get(lower) or changes.get(higher):
+            yield change.finding("value", problem, "Set both")
+    if full_ratios.FULL in changes and after[full_ratios.FULL] > full_ratios.FAILSAFE:
+        problem = f"Ceph reports an error unless osd_failsafe_full_ratio ({full_ratios.FAILSAFE} by default) is higher"
+        yield changes[full_ratios.FULL].finding("value", problem, warning=True)

@@ -21,7 +21,7 @@ TYPES = {
     "osd_memory_target": "size",
     "mon_allow_pool_size_one": "bool",
     "osd_max_backfills": "uint",
-    "mon_osd_nearfull_ratio": "float",
+    "mon_osd_min_in_ratio": "float",
     "mgr_tick_period": "secs",
     "osd_mclock_profile": "str",
     "rgw_keystone_admin_password": "str",
@@ -62,7 +62,8 @@ def told(name: str, kind: str) -> dict[str, Any]:
 
 def world(*states: list[Any], **answers: Any) -> World:
     helps = {f"config help key={name}": told(name, kind) for name, kind in TYPES.items()}
-    return World(CephSetting, {"config dump": Then(*([*BUILT_IN, *state] for state in states)), **helps, **answers})
+    dumps = {"config dump": Then(*([*BUILT_IN, *state] for state in states)), "osd dump": {}}
+    return World(CephSetting, {**dumps, **helps, **answers})
 
 
 CASES: dict[str, Any] = {
@@ -74,8 +75,8 @@ CASES: dict[str, Any] = {
         None,
     ),
     "a number with a fraction": (
-        [row("global", "mon_osd_nearfull_ratio", "0.850000")],
-        {"who": "global", "name": "mon_osd_nearfull_ratio", "value": 0.85},
+        [row("global", "mon_osd_min_in_ratio", "0.850000")],
+        {"who": "global", "name": "mon_osd_min_in_ratio", "value": 0.85},
         None,
     ),
     "another size": (
