@@ -288,6 +288,13 @@ node:
       description: Disabled and masked services. With V(services).
       type: list
       elements: str
+    networking_repairs:
+      description:
+        - What the option C(networking) of M(baremetal.proxmox.packages) would do, V(purge) or V(enable).
+        - With V(services), if V(networking) is among O(services) and there is anything to do.
+      type: list
+      elements: str
+      version_added: 0.7.0
     ceph:
       description:
         - State of Ceph. While Ceph does not answer, lists are empty and single values null. Each request to Ceph has 15 seconds.
@@ -482,7 +489,7 @@ from ..module_utils.core import errors
 from ..module_utils.core.prepared import PreparedModule
 from ..module_utils.lease import losses
 from ..module_utils.lease.record import Record
-from ..module_utils.node import ceph_keys, fstab, notify_worker, secure_boot, shutdown_record
+from ..module_utils.node import ceph_keys, fstab, networking, notify_worker, secure_boot, shutdown_record
 from ..module_utils.node.hardware import bonds, firmware, nics
 from ..module_utils.node.machine import SERVICES, Machine, require_root
 from ..module_utils.sdn import runtime as sdn_runtime
@@ -565,6 +572,8 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
         units = machine.units(module.params["services"])
         node["services"] = {name: state for name, (state, _disabled) in units.items()}
         node["disabled"] = [name for name, (_state, disabled) in units.items() if disabled]
+        if networking.UNIT in units and (repairs := networking.list_repairs(machine, units[networking.UNIT])):
+            node["networking_repairs"] = repairs
         if worker := notify_worker.state(machine):
             node["notify_worker"] = worker
     if "ceph" in asked:

@@ -172,6 +172,11 @@ unfinished:
   description: Whether an interrupted installation or upgrade was found.
   returned: success
   type: bool
+reboot_obstacle:
+  description: Why the host must not be rebooted yet, and what to do.
+  returned: if a reboot is required, and C(networking.service) is disabled or masked
+  type: str
+  version_added: 0.7.0
 reboot_required:
   description:
     - Why the node has to be rebooted, such as a kernel or microcode that was installed after the last boot, or programs that

@@ -82,6 +82,13 @@ options:
     type: bool
     default: false
     version_added: 0.3.0
+  networking:
+    description:
+      - Afterwards, purge the remains of ifupdown if ifupdown2 has replaced it. A later purge would disable C(networking.service).
+      - Unmask and enable that service, unless another program, such as systemd-networkd, runs the network.
+    type: bool
+    default: false
+    version_added: 0.7.0
   timeout:
     description: Seconds to wait for other installations.
     type: int

@@ -27,7 +27,7 @@ from ..core.wait import Deadline
 from ..lease import lock
 from ..lease.identity import Run
 from ..lease.record import Disruption, Record, State
-from ..node import ceph_record
+from ..node import ceph_record, networking
 from ..node.machine import Machine, require_root
 from ..view.cluster import ClusterView
 from . import checks, steps
@@ -94,6 +94,9 @@ class Gate:
         return Deadline(self.params["patience"])
 
     def run(self) -> dict[str, Any]:
+        is_reboot = (self.params["state"], self.params["step"]) == ("entered", "reboot")
+        if is_reboot and networking.is_missing_at_boot(self.machine):
+            raise InputError(f"{self.node} is not rebooted: {networking.PROBLEM}.", hint=f"{networking.ADVICE}.")
         before = self.record.read().ha is not None
         if self.module.check_mode:
             return _result(before, self._predict(before))

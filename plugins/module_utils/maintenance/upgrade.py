@@ -25,7 +25,7 @@ from ..core.effects import Change, Declared
 from ..core.errors import InputError, ProxmoxError, Timeout
 from ..core.wait import Deadline
 from ..lease.lock import held
-from ..node import ceph_record, debian_versions, kernel_pin, nic_pins, secure_boot
+from ..node import ceph_record, debian_versions, kernel_pin, networking, nic_pins, secure_boot
 from ..node.commands import SYSTEMCTL
 from ..node.machine import Machine, require_root
 from ..node.packages import Apt, booted_unfinished
@@ -109,6 +109,8 @@ def _converge(module: Options, machine: Machine, installation: Installation) -> 
             "after": {one["name"]: one["to"] for one in plan.packages},
         },
     }
+    if reasons and networking.is_missing_at_boot(machine):
+        result["reboot_obstacle"] = f"{networking.PROBLEM}. {networking.ADVICE}"
     if unfinished and not plan.packages:
         return Declared(result, Change("finish", "the interrupted upgrade"))
     if plan.removed and not plan.packages:

@@ -26,11 +26,6 @@ IFUPDOWN2_CONFIG = "/etc/network/ifupdown2/ifupdown2.conf"
 SYNTAX_CHECK = Command(("ifup", "--all", "--syntax-check", "--interfaces"), ("file",), ok=tuple(range(256)))
 # seconds for another run of ifupdown2, which may be waiting for DHCP
 PATIENCE = 300
-OTHER_MANAGERS = {
-    "netplan": ("/etc/netplan/*.yaml",),
-    "systemd-networkd": ("/etc/systemd/network/*.network", "/run/systemd/network/*.network"),
-    "NetworkManager": ("/etc/NetworkManager/system-connections/*.nmconnection",),
-}
 
 
 class NodeNetwork:
@@ -61,7 +56,7 @@ class NodeNetwork:
             for item in config
             if item["name"] in sourced
         ]
-        for manager, patterns in OTHER_MANAGERS.items():
+        for manager, patterns in ifupdown.OTHER_MANAGERS.items():
             if files := [path for pattern in patterns for path in self._files(pattern)]:
                 hint = f"Move its settings to {INTERFACES}, remove these files, and reboot"
                 found.append(Finding("", f"{manager} also configures the network ({', '.join(files)})", hint))

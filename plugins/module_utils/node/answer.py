@@ -355,6 +355,7 @@ class NodeInfo(TypedDict, total=False):
     services: dict[str, str]
     notify_worker: str
     disabled: list[str]
+    networking_repairs: list[str]
     ceph: CephInfo
     storage: list[StorageInfo]
     zfs: list[ZfsPoolInfo]

@@ -14,6 +14,11 @@ from .machine import Machine
 INTERFACES = "/etc/network/interfaces"
 # The only client that ifupdown2 supports. Debian 13 installs dhcpcd instead.
 DHCP_CLIENT = "isc-dhcp-client"
+OTHER_MANAGERS = {
+    "netplan": ("/etc/netplan/*.yaml",),
+    "systemd-networkd": ("/etc/systemd/network/*.network", "/run/systemd/network/*.network"),
+    "NetworkManager": ("/etc/NetworkManager/system-connections/*.nmconnection",),
+}
 _DHCP = re.compile(r"^[ \t]*iface[ \t]+\S+[ \t]+inet6?[ \t]+dhcp\b", re.MULTILINE)
 _SOURCE = re.compile(r"^[ \t]*source(-directory)?[ \t]+(\S+)", re.MULTILINE)
 

@@ -6,19 +6,29 @@
 
 from __future__ import annotations
 
+from typing import cast
+
 from ansible.module_utils.basic import AnsibleModule
 
+from ..core.effects import Declared
 from ..core.operation import Operation, Result
-from ..node.packages import ARGUMENTS, REQUIRED_IF, converge
+from ..core.wait import Deadline
+from ..node import networking_repair
+from ..node.machine import Machine
+from ..node.packages import ARGUMENTS, REQUIRED_IF, Apt, converge
 
 
 class Packages(Operation):
     module = "packages"
-    arguments = ARGUMENTS
+    arguments = {**ARGUMENTS, "networking": {"type": "bool", "default": False}}
     relations = {"required_if": REQUIRED_IF}
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        result = converge(module)
+        if not module.params["networking"] or module.params["background"]:
+            return result
+        apt = Apt(Machine(), Deadline(module.params["timeout"]))
+        return networking_repair.repair(apt, cast("Declared", result), check=module.check_mode)
 
     documentation = """
 short_description: Install Debian packages and finish interrupted installations
@@ -64,6 +74,11 @@ options:
       - Prepare the host for a reboot. Pin the names of the NICs, even if no package is missing.
       - With Secure Boot, fail after the installation if the shim that the firmware starts does not fit the kernel.
     version_added: 0.3.0
+  networking:
+    description:
+      - Afterwards, purge the remains of ifupdown if ifupdown2 has replaced it. A later purge would disable C(networking.service).
+      - Unmask and enable that service, unless another program, such as systemd-networkd, runs the network.
+    version_added: 0.7.0
   timeout:
     description: Seconds to wait for other installations.
 extends_documentation_fragment:

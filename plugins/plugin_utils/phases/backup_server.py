@@ -10,6 +10,7 @@ import re
 from collections.abc import Sequence
 
 from ...module_utils.core.effects import Change
+from ...module_utils.node import networking
 from ..backups import sync_copies
 from . import alerts, base, debian, hooks, inner_servers, removals, resources, server_certificate, server_settings
 from .context import READ, Data, Host, node_of
@@ -37,7 +38,8 @@ def _list_pools(host: Host) -> list[str]:
 
 def _questions(host: Host) -> Data:
     paths = [one["path"] for one in host.values["pbs_server_mounts"]]
-    asked = {"packages": [*_wanted(host), *([_ZFS_MODULE] if _list_pools(host) else [])], "services": list(_SERVICES)}
+    packages = [*_wanted(host), *([_ZFS_MODULE] if _list_pools(host) else [])]
+    asked = {"packages": packages, "services": [*_SERVICES, networking.UNIT]}
     return asked | ({"mounts": paths} if paths else {})
 
 
@@ -171,6 +173,7 @@ def repositories(host: Host) -> Work:
 @PHASE.step("packages")
 def packages(host: Host) -> Work:
     if not _unfinished(host):
+        yield from debian.repairing_networking(host)
         early = debian.PYTHON_PACKAGES if key_first(host) else ()
         names = [one for one in debian.missing(host, _wanted(host)) if one not in early]
         yield from debian.installing([*names, *_kernel(host)], host.answer("backup_server.repositories"))
@@ -187,7 +190,7 @@ def install(host: Host) -> Work:
         signed = debian.signed_boot(host) if upgrade else []
         names += [*signed, "proxmox-default-kernel"] if signed else []
         options = {"name": names, "upgrade": upgrade, "record": "backup_server", "background": host.run.background}
-        options |= {"bootable": True} if signed else {}
+        options |= {"networking": True} | ({"bootable": True} if signed else {})
         yield Call(options, [Change("install", "Proxmox Backup Server", new={"packages": names})])
 
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from ...module_utils.core.effects import Change
-from ...module_utils.node import kernel_pin, secure_boot
+from ...module_utils.node import kernel_pin, networking_repair, secure_boot
 from ..host.findings import Candidate, host_problems
 from .context import Data, Host
 from .model import Call, Problem, Work
@@ -144,6 +144,11 @@ def installing(names: Sequence[str], repositories: Data) -> Work:
     if names or new:
         changes = [Change("install", name, new={"package": name}) for name in names]
         yield Call({"name": names, "update": True, "subscribed": new}, changes)
+
+
+def repairing_networking(host: Host) -> Work:
+    if repairs := host.node.get("networking_repairs"):
+        yield Call({"networking": True}, networking_repair.describe(repairs))
 
 
 def stopped(host: Host, services: Sequence[str]) -> list[str]:

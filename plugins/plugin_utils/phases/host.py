@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from ...module_utils.core.effects import Change
 from ...module_utils.disks import file_systems
+from ...module_utils.node import networking
 from ...module_utils.node.settings import CONFIG_SPEC, required_packages
 from ..host.upgrade import upgrade_due
 from . import debian, ha
@@ -31,7 +32,7 @@ def _questions(host: Host) -> Data:
     # read by host_upgrade_due
     servers = ("ceph-base", "corosync-qnetd", "libpve-storage-perl", "proxmox-backup-server")
     packages = [*host.values.get("pve_host_packages", ()), *_tools(host), *_MICROCODE.values(), *servers]
-    services = [*_SERVICES, "pvescheduler", "corosync", *_HA]
+    services = [*_SERVICES, "pvescheduler", "corosync", *_HA, networking.UNIT]
     return {"packages": [*packages, "unattended-upgrades"], "services": services, "python": list(debian.PYTHON)}
 
 
@@ -152,6 +153,7 @@ def repositories(host: Host) -> Work:
 @PHASE.step("packages")
 def packages(host: Host) -> Work:
     if not unfinished(host):
+        yield from debian.repairing_networking(host)
         names = debian.missing(host, [*host.values.get("pve_host_packages", ()), *_microcode(host), *_tools(host)])
         names += _kernel(host)
         yield from debian.installing(
@@ -173,7 +175,8 @@ def install(host: Host) -> Work:
         names = list(dict.fromkeys(["proxmox-ve", *own, *needed, *_kernel(host)]))
         answers = ["postfix postfix/main_mailer_type select Local only"]
         change = Change("upgrade", "Debian and install Proxmox VE", new={"packages": names})
-        yield Call({"name": names, "upgrade": True, "answers": answers, "record": "install"}, [change])
+        options = {"name": names, "upgrade": True, "answers": answers, "record": "install", "networking": True}
+        yield Call(options, [change])
 
 
 @PHASE.step("apt_repositories", part_of="host.install", checkable=False)

@@ -133,6 +133,12 @@ def packages(host: Host) -> Work:
         yield Call({"name": _OVS, "lock_timeout": 300}, [Change("install", _OVS)])
 
 
+@PHASE.step("packages", part_of="network.change")
+def remains(host: Host) -> Work:
+    if "ifupdown2" in _missing(host):
+        yield Call({"networking": True}, ())
+
+
 @PHASE.step("cluster_gate", part_of="network.change")
 def lock(host: Host) -> Work:
     if _any_due(host) and _member(host):

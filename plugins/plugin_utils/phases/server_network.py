@@ -41,6 +41,11 @@ def packages(host: Host) -> Work:
     return network.packages(host)
 
 
+@PHASE.step("packages", part_of="server_network.change")
+def remains(host: Host) -> Work:
+    return network.remains(host)
+
+
 @PHASE.step("node_network")
 def change(host: Host) -> Work:
     if host.run.check_mode or network.due(host):

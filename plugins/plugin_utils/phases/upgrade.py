@@ -18,7 +18,7 @@ from ..updates import request, saved_plan
 from ..validation.raw import plain
 from . import debian, gate, hooks
 from .context import Data, Host
-from .model import Call, Note, Phase, Work
+from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("upgrade", run_by="playbooks/upgrade.yml")
 SERVER = Phase("server_upgrade", hosts="servers", run_by="playbooks/upgrade.yml")
@@ -133,12 +133,21 @@ def _maintenance(host: Host, **options: object) -> Call:
     return Call({"reason": "upgrade", "temporary": True, **_limits(host), **together, **options})
 
 
+def _drain(host: Host) -> Call:
+    return _maintenance(host, **host.values.pick(guests="pve_upgrade_guests", quorum="pve_upgrade_quorum"))
+
+
 def _automatic(host: Host) -> bool:
     return bool(host.values["pve_upgrade_reboot"] == "auto")
 
 
 def _has_packages(host: Host) -> bool:
     return bool(found(host)["packages"] or found(host)["unfinished"])
+
+
+def _refuse_reboot(host: Host) -> list[Problem]:
+    obstacle = (host.result(_DONE) or found(host)).get("reboot_obstacle")
+    return [Problem(f"{host.name} is not rebooted: {obstacle}.")] if obstacle and _automatic(host) else []
 
 
 def _reasons(host: Host) -> list[str]:
@@ -248,7 +257,7 @@ def libraries(host: Host) -> Work:
 def obstacles(host: Host) -> Work:
     """In check mode. A node that only lacks its reboot is not emptied if a guest has to stay anyway."""
     if not _has_packages(host) and host.result(_FOUND)["reboot_required"] and _automatic(host):
-        yield from drain(host)
+        yield _drain(host)
 
 
 @PHASE.decision
@@ -258,7 +267,10 @@ def wanted(host: Host) -> bool:
 
 @PHASE.step("node_maintenance")
 def drain(host: Host) -> Work:
-    yield _maintenance(host, **host.values.pick(guests="pve_upgrade_guests", quorum="pve_upgrade_quorum"))
+    if refusals := _refuse_reboot(host):
+        yield from refusals
+    else:
+        yield _drain(host)
 
 
 @PHASE.step("node_upgrade")
@@ -341,7 +353,9 @@ def install(host: Host) -> Work:
 
 @SERVER.step("ansible.builtin.reboot")
 def restart(host: Host) -> Work:
-    if _reasons(host) and _automatic(host):
+    if refusals := _refuse_reboot(host):
+        yield from refusals
+    elif _reasons(host) and _automatic(host):
         options = {"reboot_timeout": 900, "test_command": "proxmox-backup-manager versions"}
         yield Call(options, [Change("reboot", "", (INTERRUPTS,))])
     elif _reasons(host):

@@ -17,6 +17,9 @@
     - name: Install ifupdown2 and related packages
       baremetal.proxmox.step: {name: server_network.packages}
 
+    - name: Purge ifupdown, and keep the network enabled at boot
+      baremetal.proxmox.step: {name: server_network.remains}
+
 - name: Apply the network change
   baremetal.proxmox.step: {name: server_network.change}
   register: __pve_server_network_change

@@ -5,6 +5,9 @@
 - name: Install ifupdown2 and related packages
   baremetal.proxmox.step: {name: network.packages}
 
+- name: Purge ifupdown, and keep the network enabled at boot
+  baremetal.proxmox.step: {name: network.remains}
+
 - name: Compare again, including the checks of ifupdown2
   baremetal.proxmox.step: {name: network.survey}
   check_mode: true

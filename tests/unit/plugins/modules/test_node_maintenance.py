@@ -38,9 +38,13 @@ SHARED = FILES["storage.cfg"].replace("zfspool: tank\n\tpool tank", "dir: tank\n
 
 
 class Commands:
-    """ha-manager."""
+    """ha-manager, and the state of networking.service."""
+
+    networking = "enabled"
 
     def run(self, command: Command, **given: Any) -> Output:
+        if given == {"units": ["networking.service"]}:
+            return Output([], 0, f"Id=networking.service\nActiveState=active\nUnitFileState={self.networking}\n")
         assert command is ha.MAINTENANCE
         maintenance.ask(given["verb"], given["node"])
         return Output([], 0, "")

@@ -87,11 +87,14 @@ class FakeCli(commands.Cli):
     def __init__(self) -> None:
         self.expected: list[Call] = []
         self.kept: list[int] = []
+        self.networking = "enabled"
 
     def _next(self, command: commands.Command, given: dict[str, Any]) -> Call:
         argv = " ".join(command.argv(given))
         if argv == "ip -json -details address show":
             return Call(argv, stdout=ADDRESSES)
+        if given == {"units": ["networking.service"]}:
+            return Call(argv, stdout=f"Id=networking.service\nActiveState=active\nUnitFileState={self.networking}\n")
         if not self.expected or self.expected[0].argv != argv:
             raise AssertionError(f"unexpected: {argv}; expected {[call.argv for call in self.expected]}")
         call = self.expected.pop(0)
