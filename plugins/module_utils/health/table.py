@@ -12,11 +12,27 @@ from contextlib import suppress
 
 from .check import Check, Consumer, Context, Fault, Policy, Unknown, key_from
 from .problem import Problem, reason_for
-from .rows import backups, ceph, cluster, disks, guests, ha, machine, outlook, replicas, sdn, servers, storages, volumes
+from .rows import (
+    backups,
+    ceph,
+    cluster,
+    disks,
+    guests,
+    ha,
+    machine,
+    memory,
+    outlook,
+    replicas,
+    sdn,
+    servers,
+    storages,
+    volumes,
+)
 
 TABLE: tuple[Check, ...] = (
     *cluster.ROWS,
     *machine.ROWS,
+    *memory.ROWS,
     *sdn.ROWS,
     *disks.ROWS,
     *storages.ROWS,

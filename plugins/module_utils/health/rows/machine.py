@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from ...node import networking
 from ..check import DAY, OFTEN, SELDOM, Consumer, Context, Fault, Faults, Quiet, Rows, Severity
 
 ROWS = Rows()
@@ -49,6 +50,11 @@ class Service:
     unit: str
     state: str
     disabled: bool
+
+
+@dataclass
+class NetworkAtBoot:
+    is_missing: bool
 
 
 @dataclass
@@ -165,6 +171,20 @@ def service(reading: Service, _context: Context) -> Faults:
     is_unused = reading.disabled and reading.unit in _OPTIONAL
     if reading.state not in ("active", "reloading") and not is_unused:
         yield Fault(f"service {reading.unit} is not running ({reading.state})", {"unit": reading.unit})
+
+
+@ROWS.add(
+    "networking/{node}",
+    NetworkAtBoot,
+    title="`networking.service` is disabled or masked, and no other program runs the network",
+    advice=networking.ADVICE,
+    severity=Severity.WARNING,
+    rounds=SELDOM,
+    quiet=Quiet.RUN,
+)
+def network_at_boot(reading: NetworkAtBoot, context: Context) -> Faults:
+    if reading.is_missing:
+        yield Fault(networking.PROBLEM, hint=context.check.advice)
 
 
 @ROWS.add(

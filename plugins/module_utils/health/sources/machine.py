@@ -12,12 +12,13 @@ from typing import TYPE_CHECKING, cast
 
 from ...api import disk_health
 from ...core.errors import ProxmoxError
-from ...node import dpkg_state, notify_worker
+from ...node import dpkg_state, memory, networking, notify_worker
 from ...node.hardware import bonds as kernel_bonds
 from .. import server_pools
 from ..check import Data, typed
 from ..rows import disks
-from ..rows.machine import Bond, Packages, Service
+from ..rows.machine import Bond, NetworkAtBoot, Packages, Service
+from ..rows.memory import Kills, Memory
 from .probe import Blocked, Probe
 from .source import Machines, Readings, Sources
 
@@ -114,3 +115,20 @@ def _ask_server(probe: Probe, path: str) -> Data:
 def packages(probe: Probe) -> Readings:
     if probe.machine.dpkg_unfinished() and not dpkg_state.is_working(probe.machine):
         yield Packages(dpkg_state.list_unfinished(probe.machine))
+
+
+@SOURCES.add("networking", NetworkAtBoot, on=Machines.ALL)
+def network_at_boot(probe: Probe) -> Readings:
+    if networking.is_missing_at_boot(probe.machine):
+        yield NetworkAtBoot(is_missing=True)
+
+
+@SOURCES.add("memory", Memory, on=Machines.ALL)
+def free_memory(probe: Probe) -> Readings:
+    yield Memory(memory.read_free_percent(probe.machine), memory.read_stalled_percent(probe.machine))
+
+
+@SOURCES.add("kills", Kills, on=Machines.ALL)
+def kills(probe: Probe) -> Readings:
+    for scope, programs in memory.list_kills(probe.machine).items():
+        yield Kills(scope, programs)

@@ -97,6 +97,15 @@ def new_host_key(rack):
     rack.pve2.files["/etc/ssh/ssh_host_rsa_key.pub"] = "ssh-rsa AAAAnew root@pve2\n"
 
 
+def short_of_memory(rack):
+    rack.pve2.files["/proc/meminfo"] = "MemTotal: 100 kB\nMemAvailable: 1 kB\n"
+
+
+def killed(rack):
+    rack.pve2.files["/proc/vmstat"] = "oom_kill 1\n"
+    rack.pve2.programs["journalctl"] = "Out of memory: Killed process 4242 (kvm) total-vm:9000kB, anon-rss:8000kB\n"
+
+
 def missing_mount(rack):
     rack.storages.append({"storage": "usb", "type": "dir", "path": "/mnt/usb/dumps", "content": "backup"})
     rack.pve2.files["/etc/fstab"] = "LABEL=usb /mnt/usb ext4 defaults,nofail 0 2\n"
@@ -134,6 +143,10 @@ FAULTS = {
     ),
     "packages/pve2": ("unconfigured: pve-manager", sets("pve2.files", UNPACKED)),
     "packages/pbs1": ("unconfigured: pve-manager", sets("pbs1.files", UNPACKED)),
+    "networking/pve2": ("would boot without a network", sets("pve2.disabled", {"networking"})),
+    "networking/pbs1": ("would boot without a network", sets("pbs1.disabled", {"networking"})),
+    "low-memory/pve2": ("only 1.0% is free", short_of_memory),
+    "oom/pve2/host": ("the kernel killed kvm", killed),
     "host-key/pve2": ("its SSH host key is not", new_host_key),
     "unmounted/usb/pve2": ("/mnt/usb is not mounted", missing_mount),
     "volume/200": ("g200 has lost tank:subvol-200-disk-0 (rootfs)", guest("rootfs: tank:subvol-200-disk-0,size=1G")),

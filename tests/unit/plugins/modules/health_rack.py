@@ -80,7 +80,7 @@ class Box(machine.Machine):
 
     def heal(self):
         self.stopped, self.programs, self.hanging, self.api = set(), {}, set(), {}
-        self.starting = set()
+        self.starting, self.disabled = set(), set()
         self.mount_flags, self.writable, self.lost_peers, self.qdevice = 0, True, set(), "A,V,NMW"
         self.files = {
             "/proc/net/bonding/bond0": bond(("e2", "up", 1, 61)),
@@ -120,6 +120,7 @@ class Box(machine.Machine):
         peers = [f"\tnodeid: {name[3]}: {'dis' * (name in lost)}connected" for name in NODES if name != self.hostname]
         states = dict.fromkeys(self.stopped, "inactive") | dict.fromkeys(self.starting, "activating")
         units = [f"Id={one}\nActiveState={states.get(one[:-8], 'active')}" for one in given.get("units", ())]
+        units = [one + "\nUnitFileState=disabled" * (one[3:].partition(".")[0] in self.disabled) for one in units]
         return {
             "corosync-cfgtool": "\n".join(["LINK ID 0 udp", "\taddr = 192.0.2.1", *peers]),
             "corosync-quorumtool": f"Quorate: Yes\nExpected votes: 3\nTotal votes: {3 - len(self.rack.off)}\n"
