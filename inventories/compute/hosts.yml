@@ -1,6 +1,6 @@
 ---
 # Three nodes without disks for guests, whose storage is a Ceph cluster that somebody else runs. Each node has two NICs in a bond
-# and three VLANs on it: 10 for management, 20 for corosync and live migration, 30 for Ceph.
+# with VLAN 10 for management and VLAN 30 for Ceph and live migration, and a third NIC for corosync.
 #
 # Before the first run, put the keys of the Ceph user into group_vars/pve/vault.yml, each encrypted:
 #   ansible-vault encrypt_string --prompt

@@ -859,7 +859,8 @@
   set: {pve.pve_network_interfaces.7: {name: eno1.40, type: vlan, mtu: 9000}}
   errors:
     - >-
-      pve1, pve2, pve3: pve_network_interfaces[eno1.40].mtu: 9000 exceeds the MTU of eno1 (1500)
+      pve1, pve2, pve3: pve_network_interfaces[eno1.40].mtu: 9000 exceeds the MTU of eno1 (1500). Set mtu: 9000 on each
+      layer below it: eno1
 - name: an MTU that is out of range
   set: {pve.pve_network_interfaces.2.mtu: 100}
   errors:
@@ -1556,10 +1557,10 @@
       content_dirs, create_base_path, create_subdirs, disable, export, format, max_protected_backups, maxfiles, mkdir,
       nodes, options, path, preallocation, prune_backups, server, snapshot_as_volume_chain
 - name: a subscription key that is none, a secret
-  set: {pve.pve_host_subscription_key: correct-horse-battery}
+  set: {pve1.pve_host_subscription_key: correct-horse-battery}
   errors:
     - >-
-      pve1, pve2, pve3: pve_host_subscription_key: expected a Proxmox VE subscription key such as pve2c-0123456789,
+      pve1: pve_host_subscription_key: expected a Proxmox VE subscription key such as pve2c-0123456789,
       found a hidden value
 
 # ---- many at once
@@ -1613,7 +1614,7 @@
       - {userid: alice, groups: [ops]}
       - {userid: bob@pve, password: canary, enabel: true}
     pve.pve_access_roles: [{roleid: Operator, privs: [audit]}]
-    pve.pve_access_realms: [{realm: corp, type: ldap, server1: ldap.example.org}]
+    pve.pve_access_realms: [{realm: corp, type: ldap, server1: ldap.example.org, mode: ldaps, verify: true}]
     pve.pve_access_acls: [{path: /, ugid: root@pam, roleid: Operator}]
     pve.pve_access_pools: [{poolid: a/1}]
     pve.pve_access_tokens: [{tokenid: deploy, regenerate: sometimes}]
@@ -1708,6 +1709,8 @@
       - realm: corp
         type: ldap
         server1: 192.0.2.20
+        mode: ldaps
+        verify: true
         base_dn: dc=example,dc=org
         user_attr: uid
         sync: missing
@@ -2156,7 +2159,7 @@
             pbs_server_remotes:
               - {name: site2, host: h, auth_id: a@pbs, password: x1234567}
             pbs_server_sync_jobs:
-              - {id: pull, store: store1, remote: site3, remote_store: main}
+              - {id: pull, store: store1, remote: site3, remote_store: main, remove_vanished: true}
   errors:
     - >-
       pbs1: pbs_server_datastores[cold].backend.client: no S3 endpoint `clod`
@@ -2765,11 +2768,14 @@
     - >-
       pve2: pve_install_bmc_password: required with pve_install_bmc_address
     - >-
-      pve2: pve_install_iso: required: the ISO image of Proxmox VE on the controller
+      pve2: pve_install_iso: required: the ISO image of Proxmox VE on the controller.
+      pve_install_bmc_address asks for an installation. For power control alone, use pve_power_bmc instead
     - >-
-      pve2: pve_install_serial: required to recognize the machine. Or set pve_install_mac
+      pve2: pve_install_serial: required to recognize the machine. Or set pve_install_mac.
+      pve_install_bmc_address asks for an installation. For power control alone, use pve_power_bmc instead
     - >-
-      pve2: pve_install_disks: required: the disks for the system, which the installer erases
+      pve2: pve_install_disks: required: the disks for the system, which the installer erases.
+      pve_install_bmc_address asks for an installation. For power control alone, use pve_power_bmc instead
 - name: a controller's address with its prefix, and a port that does not exist
   set:
     pve1.pve_install_method: pxe

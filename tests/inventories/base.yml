@@ -15,6 +15,7 @@ all:
         pve_cluster_links:
           - {number: 0, address: "{{ cluster_address }}"}
           - {number: 1, address: "{{ ansible_host }}", priority: 10}
+        pve_validate_known: {corosync-beside-migration: The cases with HA are about other things}
         pve_networks:
           management: {cidr: 192.0.2.0/24, gateway: 192.0.2.1, purposes: [management]}
           cluster: {cidr: 198.51.100.0/24, purposes: [cluster]}

@@ -26,7 +26,8 @@ def validate(tmp_path):
 
 def test_the_manual_has_a_row_for_each_id():
     page = (Path(__file__).parents[2] / "docs/design.md").read_text()
-    assert sorted(re.findall(r"(?m)^\| `([a-z0-9-]+)` \|", page.partition("## The warnings")[2])) == sorted(IDS)
+    table = page.partition("## The warnings")[2].partition("\n## ")[0]
+    assert sorted(re.findall(r"(?m)^\| `([a-z0-9-]+)` \|", table)) == sorted(IDS)
 
 
 def test_a_warning_is_accepted_for_the_hosts_that_say_so(validate):

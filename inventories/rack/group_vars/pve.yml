@@ -112,7 +112,7 @@ pve_access_acls:
 
 pve_datacenter_options:
   keyboard: de
-  migration: {type: secure, network: "{{ rack_subnets.cluster.cidr }}"}
+  migration: {type: secure, network: "{{ rack_subnets.management.cidr }}"}
   console: html5
 pve_datacenter_node_options: {description: "A machine of the virtual rack {{ rack_name }}"}
 pve_datacenter_notification_targets:

@@ -77,8 +77,9 @@ pve_storage_definitions:
 #   - {path: /, ugid: terraform@pve!rack1, roleid: PVEAdmin}
 
 # Datacenter options. Alerts are in all.yml.
+# Migrations use the management network, unless you name another. Keep them away from link 0.
 # pve_datacenter_options:
-#   migration: {type: secure, network: 198.51.100.0/24}
+#   migration: {type: secure, network: 203.0.113.0/24}
 
 # Backups to a server in the group pbs (see hosts.yml), which also prunes them.
 # pve_backup_storages:

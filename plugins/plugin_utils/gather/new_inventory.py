@@ -128,13 +128,25 @@ pve_cluster_first_node: << hosts[0].name >>
 {% if others and not clusters %}
 
 # With two links, the cluster survives the loss of one network. Link 0 needs the lowest latency.
+{% if ceph and not others[1:] %}
+# So it stays away from << others[0].name >>, which carries Ceph and migrations.
+# pve_cluster_links:
+#   - {number: 0, address: "{{ << address >> }}"}
+#   - {number: 1, address: "{{ << others[0].name >>_address }}"}
+# pve_datacenter_options:
+#   migration: {type: secure, network: << others[0].cidr >>}
+{% else %}
 # pve_cluster_links:
 #   - {number: 0, address: "{{ << others[0].name >>_address }}"}
 #   - {number: 1, address: "{{ << address >> }}"}
 {% endif %}
+{% endif %}
 {% if ceph %}
 
 # Ceph, on the disks that you choose in hosts.yml. Its network cannot be changed later.
+{% if not others %}
+# These machines have only one network, where Ceph can delay corosync. Add a second one before you use HA.
+{% endif %}
 # pve_ceph_mons: [<< ceph | join(", ") >>]
 # pve_ceph_network: << (main + others)[-1].cidr >>
 # pve_ceph_pools:

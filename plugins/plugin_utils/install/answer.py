@@ -295,7 +295,7 @@ def _network_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
         problem = f"required, because pve_network_interfaces has no NIC for {management.ip}"
         yield Finding("pve_install_mac", problem, "It is the MAC address of the NIC for this address")
     if management.tagged and "vlan" not in section(given.get("pve_install_answer"), "network"):
-        problem = f"{management.ip} is in a tagged VLAN, but the installer gets no tag"
+        problem = "the management address is in a tagged VLAN, but the installer gets no tag"
         hint = (
             "Have the switch deliver it untagged until site.yml has run, or set pve_install_answer.network.vlan (9.3)"
         )

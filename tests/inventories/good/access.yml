@@ -13,6 +13,8 @@ pve:
       - realm: corp
         type: ldap
         server1: ldap.example.org
+        mode: ldaps
+        verify: true
         base_dn: dc=example,dc=org
         user_attr: uid
         bind_dn: cn=proxmox

@@ -39,6 +39,7 @@ pbs:
         - {store: store1, ns: racks/north}
       pbs_server_prune_jobs:
         - {id: racks, store: store1, ns: racks, schedule: '01:00', keep-daily: 7, keep_weekly: 4, keep_monthly: 3}
+        - {id: copy, store: nas, schedule: daily, keep_daily: 7}
         - {id: paused, store: store1, schedule: daily, keep_last: 1, disable: true}
       pbs_server_verify_jobs:
         - {id: weekly, store: store1, schedule: 'sun 03:00'}

@@ -36,7 +36,7 @@ pve:
     pve_host_repository_url: https://mirror.example.org/debian/pve
     # Proxmox's own key from another place: its checksum is known
     pve_host_keyring_url: http://mirror.example.org/debian/proxmox-archive-keyring-trixie.gpg
-    pve_host_subscription_key: pve2c-0123456789
+    pve_host_subscription_key: "pve2c-012345678{{ inventory_hostname[-1] }}"
     pve_network_confirm_pings: [{address: 192.0.2.1, what: the switch}]
     pve_verify_members: [pve1, pve2, pve3]
     pve_storage_definitions:

@@ -18,7 +18,7 @@ from typing import Any
 from ...core.findings import Finding, Invalid, did_you_mean
 from ...core.parsers import read_mac
 from ...node.interfaces import terms
-from . import address_checks
+from . import address_checks, mtu
 
 MTU = range(1280, 65521)
 PCI = re.compile(r"[0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}\.[0-7]", re.IGNORECASE)
@@ -366,7 +366,7 @@ def _size(item: Mapping[str, Any] | None) -> int | None:
 
 
 def _mtu(by_name: Mapping[str, Any]) -> Iterator[Finding]:
-    """An MTU is at most that of what carries it; a bond without one takes that of whatever is on it."""
+    """An MTU is at most that of what carries it. Proxmox only reads what is written, and lets a bond without one pass."""
     pairs: list[tuple[str, str]] = []
     for name, item in by_name.items():
         kind = terms.type_of(item)
@@ -385,8 +385,14 @@ def _mtu(by_name: Mapping[str, Any]) -> Iterator[Finding]:
         if size is None or item is None:
             continue
         limit = _size(item) or (size if terms.type_of(item) == "bond" else 1500)
-        if size > limit:
-            yield Finding(f"[{below}].mtu", f"{size} exceeds the MTU of {above} ({limit})")
+        if size <= limit:
+            continue
+        problem = f"{size} exceeds the MTU of {above} ({limit})"
+        if terms.type_of(item) == "vlan" and _size(item) is None:
+            problem = f"Proxmox refuses {size} unless {above} has an mtu of its own"
+        layers = ", ".join(mtu.lacking(below, size, by_name))
+        hint = f"Set mtu: {size} on each layer below it: {layers}" if layers else f"Set mtu: {size} on {above}"
+        yield Finding(f"[{below}].mtu", problem, hint)
 
 
 def _matches(by_name: Mapping[str, Any]) -> Iterator[Finding]:

@@ -313,7 +313,9 @@ def _findings(
     if not (found := _checked(after, names)):
         return []
     old = {finding for finding in _checked(before, names) if not any(f"[{name}]" in finding.path for name in listed)}
-    return [finding for finding in found if finding not in old]
+    # a hint may name other interfaces, which have changed
+    said = {(finding.path, finding.problem) for finding in old}
+    return [finding for finding in found if (finding.path, finding.problem) not in said]
 
 
 def _checked(found: Mapping[str, Item], known: Collection[str]) -> list[Finding]:

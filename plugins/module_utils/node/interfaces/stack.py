@@ -109,12 +109,27 @@ def below(name: str, by_name: Mapping[str, Outline]) -> list[str]:
     for current in found:
         one = by_name.get(current, {})
         bridge = [one["ovs_bridge"]] if one.get("type") == "OVSIntPort" and one.get("ovs_bridge") else []
+        if one.get("type") == "OVSIntPort" and not bridge:
+            bridge = [other for other, owner in by_name.items() if current in owner["ports"]]
         found += [port for port in dict.fromkeys([*_lower(current, by_name), *bridge]) if port not in found]
     return found
 
 
 def _is_nic(name: str, by_name: Mapping[str, Outline]) -> bool:
     return terms.type_of(by_name.get(name, {"name": name})) in ("eth", "OVSPort")
+
+
+def is_bond(name: str, by_name: Mapping[str, Outline]) -> bool:
+    return terms.type_of(by_name.get(name, {"name": name})) in ("bond", "OVSBond")
+
+
+def uplinks(name: str, by_name: Mapping[str, Outline]) -> set[str]:
+    """The bonds and single NICs through which an interface sends. An unlisted bridge stands for whatever it has."""
+    devices = below(name, by_name)
+    bonds = {one for one in devices if is_bond(one, by_name)}
+    members = {member for bond in bonds for member in below(bond, by_name)[1:]}
+    ends = {one for one in devices if _is_nic(one, by_name) or not (one in by_name or _lower(one, by_name))}
+    return (bonds | ends) - members
 
 
 def needed_nics(outlines: Iterable[Outline]) -> dict[str, list[str]]:

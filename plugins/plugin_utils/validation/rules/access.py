@@ -16,8 +16,10 @@ from ....module_utils.resources.access.common import ROOT
 from ....module_utils.resources.access.directories import group_realm, realm_of
 from ....module_utils.resources.access.realms import Realm, RealmSyncJob
 from ....module_utils.resources.access.users import PRIVILEGES, ROLES, User
+from ....module_utils.resources.pbs.realms import ServerRealm
 from ...common.findings import Place, listed
 from ...common.switches import read_switch
+from ..design import design_warning
 from ..inventory import Host, Inventory
 from ..resources import readable
 
@@ -42,6 +44,24 @@ def directories(inventory: Inventory) -> Iterator[Finding]:
         first = [str(item.get("realm")) for item in realms if read_switch(item.get("default"))]
         if len(first) > 1:
             yield host.place("pve_access_realms").finding(f"only one realm can be the default, found {listed(first)}")
+
+
+def directory_connections(inventory: Inventory) -> Iterator[Finding]:
+    """Proxmox defaults to plain LDAP, and verifies no certificate."""
+    for host in inventory.all():
+        for resource in (Realm(), ServerRealm()):
+            if not host.get(resource.variable) or host.get(resource.state_variable) == "deleted":
+                continue
+            for name, realm in readable(host, resource).items():
+                is_plain = realm.get("mode") in (None, "ldap")
+                if realm.get("type") not in ("ad", "ldap") or (realm.get("verify") and not is_plain):
+                    continue
+                problem = "without verify, whoever poses as the directory server receives the passwords of its users"
+                hint = "Set verify: true, and capath for a private CA"
+                if is_plain:
+                    problem = "with plain LDAP, Proxmox's default, passwords cross the network unencrypted"
+                    hint = "Set mode: ldaps and verify: true"
+                yield design_warning("ldap-unverified", Place(host.name, f"{resource.variable}[{name}]"), problem, hint)
 
 
 def revoked(inventory: Inventory) -> Iterator[Finding]:
@@ -141,4 +161,4 @@ def token_permissions(inventory: Inventory) -> Iterator[Finding]:
                 )
 
 
-RULES = (directories, revoked, roles, secret_files, lost_secrets, token_permissions)
+RULES = (directories, directory_connections, revoked, roles, secret_files, lost_secrets, token_permissions)

@@ -12,6 +12,7 @@ from typing import Any
 
 from ....module_utils.core.findings import Finding
 from ....module_utils.network.interfaces.checks import check_interfaces
+from ....module_utils.network.interfaces.mtu import effective
 from ....module_utils.network.interfaces.options import INTERFACE
 from ....module_utils.node.interfaces import stack, terms
 from ...common.findings import Place, listed, missing_reference
@@ -221,7 +222,7 @@ def mtus(inventory: Inventory) -> Iterator[Finding]:
             home = next((one for one in host.networks.values() if use.ip in one.net), None)
             if home is None or use.interface is None:
                 continue
-            mtu = _mtu(use.interface, by_name)
+            mtu = effective(use.interface, by_name)
             if None not in (mtu, home.mtu) and mtu != home.mtu:
                 expected = f"{home.mtu} as in {VARIABLE}.{home.name}.mtu"
                 yield interface_place(host, use.interface, "mtu").wrong(expected, mtu)
@@ -229,19 +230,6 @@ def mtus(inventory: Inventory) -> Iterator[Finding]:
             if home.vlan is not None and tag is not None and str(tag) != str(home.vlan):
                 expected = f"{home.vlan} as in {VARIABLE}.{home.name}.vlan"
                 yield interface_place(host, use.interface, "vlan_id").wrong(expected, tag)
-
-
-def _mtu(interface: Mapping[str, Any], by_name: Mapping[str, Mapping[str, Any]], depth: int = 8) -> int | None:
-    """The MTU that the interface will have; None if that depends on an interface outside the list.
-
-    A VLAN takes that of the device below it, everything else 1500.
-    """
-    if interface.get("mtu") is not None:
-        return int(interface["mtu"]) if str(interface["mtu"]).isdecimal() else None
-    if terms.type_of(interface) not in ("vlan", "alias"):
-        return 1500
-    parent = by_name.get(str(terms.parent_of(interface)))
-    return _mtu(parent, by_name, depth - 1) if parent is not None and depth else None
 
 
 def macs(inventory: Inventory) -> Iterator[Finding]:

@@ -16,6 +16,7 @@ from ....module_utils.node.interfaces.terms import name_list
 from ...common.findings import Place, listed, missing_reference, show
 from ...common.ip import address
 from .. import resources
+from ..design import design_warning
 from ..inventory import Host, Inventory
 from . import addresses, ceph
 from .addresses import LINKS, Use
@@ -78,6 +79,18 @@ def unique(inventory: Inventory) -> Iterator[Finding]:
             for host in hosts if len(hosts) > 1 else ():
                 others = listed(other for other in hosts if other != host)
                 yield Place(host, variable).finding(f"'{name}' is also used by {others}")
+
+
+def subscription_keys(inventory: Inventory) -> Iterator[Finding]:
+    for variable in ("pve_host_subscription_key", "pbs_server_subscription_key"):
+        owners: dict[str, list[Host]] = {}
+        for host in inventory if variable.startswith("pve_") else inventory.servers.values():
+            if key := host.get(variable):
+                owners.setdefault(str(key).strip(), []).append(host)
+        for host in (host for hosts in owners.values() if len(hosts) > 1 for host in hosts):
+            problem = "several hosts have the same key, but a key is only valid for one server"
+            hint = "Give each host its own key in host_vars"
+            yield design_warning("subscription-key-shared", host.place(variable), problem, hint)
 
 
 def cluster_name(inventory: Inventory) -> Iterator[Finding]:
@@ -310,5 +323,5 @@ def qdevice(inventory: Inventory) -> Iterator[Finding]:
 
 RULES = (
     names, unique, cluster_name, common, members, password, links, link_numbers, link_networks, assigned_addresses,
-    qdevice, votes, standalone,
+    qdevice, votes, standalone, subscription_keys,
 )  # fmt: skip

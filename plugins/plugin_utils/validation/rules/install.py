@@ -26,15 +26,25 @@ def machines(inventory: Inventory) -> Iterator[Finding]:
                 yield host.place(name).finding(f"required with {BMC}")
         product = PVE if host.name in inventory.hosts else PBS
         if not host.get(product.iso) and not host.get(product.media):
-            yield host.place(product.iso).finding(f"required: the ISO image of {product.title} on the controller")
+            problem = f"required: the ISO image of {product.title} on the controller"
+            yield _with_alternative(host, host.place(product.iso).finding(problem))
         given = {name: host.get(product.own(name)) for name in install_answer.VARIABLES}
         given["pve_install_method"] = _method(host).name
         for finding in install_answer.problems(given, product, installing=False):
             if finding.path.partition("[")[0].partition(".")[0] not in host.broken:
-                yield replace(finding, host=host.name)
+                yield _with_alternative(host, replace(finding, host=host.name))
         if host.get("pve_install_reinstall") and not host.get("pve_allow_reinstall"):
             problem, hint = "ignored without -e pve_allow_reinstall=true", "Remove it once the machine is installed"
             yield host.place("pve_install_reinstall").finding(problem, hint, warning=True)
+
+
+def _with_alternative(host: Host, finding: Finding) -> Finding:
+    """Whoever names a BMC and no disks may not want an installation at all."""
+    has_disks = host.get("pve_install_disks") or host.get("pve_install_answer")
+    if has_disks or not host.get(BMC) or not finding.problem.startswith("required"):
+        return finding
+    alternative = f"{BMC} asks for an installation. For power control alone, use pve_power_bmc instead"
+    return replace(finding, hint=". ".join(filter(None, [finding.hint, alternative])))
 
 
 def controller_address(inventory: Inventory) -> Iterator[Finding]:

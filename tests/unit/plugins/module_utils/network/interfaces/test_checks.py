@@ -179,12 +179,12 @@ BAD = [
     (
         "bridge larger than its port",
         [{"name": "vmbr0", "bridge_ports": ["a1"], "mtu": 9000}, {"name": "a1"}],
-        "[vmbr0].mtu: 9000 exceeds the MTU of a1 (1500)",
+        "[vmbr0].mtu: 9000 exceeds the MTU of a1 (1500). Set mtu: 9000 on each layer below it: a1",
     ),
     (
         "vlan larger than its device",
         [{"name": "a1", "mtu": 1500}, {"name": "a1.20", "mtu": 9000}],
-        "[a1.20].mtu: 9000 exceeds the MTU of a1 (1500)",
+        "[a1.20].mtu: 9000 exceeds the MTU of a1 (1500). Set mtu: 9000 on each layer below it: a1",
     ),
     (
         "no prefix",
