@@ -148,7 +148,9 @@ node:
       description: Whether the machine is a container. With V(host).
       type: bool
     kernel:
-      description: The C(running) kernel, whether it is a C(proxmox) kernel, and all C(installed_proxmox) kernels. With V(host).
+      description:
+        - The C(running) kernel, whether it is a C(proxmox) kernel, and all C(installed_proxmox) kernels. With V(host).
+        - C(lacks_zfs) is true if the modules of the running kernel do not include ZFS.
       type: dict
     missing_nics:
       description: A sentence for each NIC that C(/etc/network/interfaces) needs and the machine lacks. With V(host).

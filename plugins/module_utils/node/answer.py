@@ -46,6 +46,7 @@ class MemoryInfo(TypedDict):
 class KernelInfo(TypedDict):
     running: str
     proxmox: bool
+    lacks_zfs: bool
     installed_proxmox: list[str]
 
 

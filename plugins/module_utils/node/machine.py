@@ -203,11 +203,19 @@ class Machine:
             "kernel": {
                 "running": running,
                 "proxmox": running.endswith("-pve"),
+                "lacks_zfs": self._lacks_zfs(running),
                 "installed_proxmox": sorted(
                     entry.name.removeprefix("vmlinuz-") for entry in self.path("/boot").glob("vmlinuz-*-pve")
                 ),
             },
         }
+
+    def _lacks_zfs(self, kernel: str) -> bool:
+        """False if that is unknown, as in a container."""
+        if kernel.endswith("-pve") or self.path("/sys/module/zfs").exists():
+            return False
+        modules = self.read(f"/lib/modules/{kernel}/modules.dep")
+        return modules is not None and "/zfs.ko" not in modules
 
     def filesystems(self) -> list[dict[str, Any]]:
         """RV(baremetal.proxmox.node_info#module:node.filesystems)."""

@@ -38,7 +38,7 @@ def _list_pools(host: Host) -> list[str]:
 
 def _questions(host: Host) -> Data:
     paths = [one["path"] for one in host.values["pbs_server_mounts"]]
-    packages = [*_wanted(host), *([_ZFS_MODULE] if _list_pools(host) else [])]
+    packages = _wanted(host)
     asked = {"packages": packages, "services": [*_SERVICES, networking.UNIT]}
     return asked | ({"mounts": paths} if paths else {})
 
@@ -114,12 +114,10 @@ def check(host: Host) -> Work:
 
 
 def _will_lack_zfs(host: Host) -> bool:
-    if host.node["packages"].get(_ZFS_MODULE) or _ZFS_MODULE in _wanted(host):
+    if not host.node["kernel"].get("lacks_zfs") or _ZFS_MODULE in _wanted(host):
         return False
     gets_kernel = host.values.get("pbs_server_kernel") and (_kernel(host) or host.node["kernel"]["installed_proxmox"])
-    if gets_kernel and host.values["pbs_server_reboot"]:
-        return False
-    return host.node["kernel"]["running"].endswith(("-amd64", "-arm64"))
+    return not (gets_kernel and host.values["pbs_server_reboot"])
 
 
 @PHASE.step("node_settings")

@@ -311,3 +311,13 @@ def test_twin_has_no_iscsi_logins_and_only_the_datasets_of_its_pools(backend, ke
     )
     names = ("datasets", "datasets_remove", "iscsi_logins")
     assert [found[f"pve_storage_{name}"] for name in names] == [kept, [], []]
+
+
+@pytest.mark.parametrize("backend, kept", [("container", []), ("metal", [{"name": "tank/a"}])])
+def test_twin_of_a_backup_server_has_only_the_datasets_of_its_pools(backend, kept):
+    given = {
+        "pbs_server_disks": [{"name": "tank", "filesystem": "zfs", "devices": ["/dev/disk/by-id/ata-A"]}],
+        "pbs_server_datasets": [{"name": "tank/a"}, {"name": "rpool/b"}],
+    }
+    found = run(node(), Host("pbs1", "pbs", given, given, {}), backend=backend).variables["pbs1"]
+    assert found["pbs_server_datasets"] == kept

@@ -225,21 +225,21 @@ def test_the_datasets_of_a_server_may_lie_in_its_new_pool():
 
 
 @pytest.mark.parametrize(
-    ("running", "variables", "lacks_zfs"),
+    ("lacks_zfs", "variables", "is_refused"),
     [
-        ("6.12.48+deb13-amd64", {}, True),
-        ("6.12.48+deb13-amd64", {"pbs_server_kernel": "6.17.2-1-pve", "pbs_server_reboot": False}, True),
-        ("6.12.48+deb13-amd64", {"pbs_server_kernel": "6.17.2-1-pve", "pbs_server_reboot": True}, False),
-        ("6.12.48+deb13-amd64", {"pbs_server_packages": ["zfs-dkms"]}, False),
-        ("6.17.2-1-pve", {}, False),
+        (True, {}, True),
+        (True, {"pbs_server_kernel": "6.17.2-1-pve", "pbs_server_reboot": False}, True),
+        (True, {"pbs_server_kernel": "6.17.2-1-pve", "pbs_server_reboot": True}, False),
+        (True, {"pbs_server_packages": ["zfs-dkms"]}, False),
+        (False, {}, False),
     ],
 )
-def test_a_new_server_needs_a_kernel_with_zfs(monkeypatch, running, variables, lacks_zfs):
+def test_a_new_server_needs_a_kernel_with_zfs(monkeypatch, lacks_zfs, variables, is_refused):
     node = {"packages": {"proxmox-backup-server": None}, "unfinished": {}}
-    node["kernel"] = {"running": running, "installed_proxmox": []}
+    node["kernel"] = {"running": "6.12.48+deb13-amd64", "lacks_zfs": lacks_zfs, "installed_proxmox": []}
     monkeypatch.setattr(Host, "node", node)
     monkeypatch.setattr(type(backup_server.PBS), "problems", lambda *_given, **_named: ())
     host = run("pbs1", pbs_server_disks=[{"name": "tank", "filesystem": "zfs", "devices": []}], **variables).host(
         "pbs1"
     )
-    assert ["has no ZFS" in str(problem) for problem in backup_server.check(host)] == [True] * lacks_zfs
+    assert ["has no ZFS" in str(problem) for problem in backup_server.check(host)] == [True] * is_refused

@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 
 from pve_rehearsal.rehearsal.addresses import parsed
+from pve_rehearsal.rehearsal.replacements.datasets import keep_datasets
 from pve_rehearsal.rehearsal.replacements.draft import Draft, Item, is_on, spelled, without
 
 _UNCONTACTED = ("pbs_server_remotes", "pbs_server_s3_endpoints", "pbs_server_realms", "pbs_server_metric_servers")
@@ -40,6 +41,8 @@ def server(draft: Draft) -> None:
     )
     if draft.container:
         draft.edit("pbs_server_disks", _ext4)
+    pools = {disk["name"] for disk in draft.items("pbs_server_disks") if disk.get("filesystem") == "zfs"}
+    keep_datasets(draft, "pbs_server_datasets", pools)
 
 
 def _ext4(disk: Item) -> tuple[Item, str] | None:

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 
 from pve_rehearsal.rehearsal.model import Host
 from pve_rehearsal.rehearsal.replacements import backups, entries, images
+from pve_rehearsal.rehearsal.replacements.datasets import keep_datasets
 from pve_rehearsal.rehearsal.replacements.draft import Draft, Item, as_list, is_on, spelled, texts, without
 
 DEFINITIONS = "pve_storage_definitions"
@@ -95,16 +96,7 @@ def _leave_out(draft: Draft) -> None:
 def _leave_out_datasets_and_logins(draft: Draft) -> None:
     """The twin has only the pools that the inventory creates, and no SAN."""
     local = [one for one in draft.host.values.get("pve_storage_local", ()) if _is_possible(draft, one)]
-    pools = {one["name"] for one in local if one["type"] == "zfs"}
-
-    def without_pool(dataset: Item) -> tuple[None, str] | None:
-        if str(dataset["name"]).partition("/")[0] in pools:
-            return None
-        return None, f"{dataset['name']} is left out, because the twin lacks its pool"
-
-    draft.edit("pve_storage_datasets", without_pool)
-    names = {one["name"] for one in draft.items("pve_storage_datasets")}
-    draft.edit("pve_storage_datasets_remove", lambda name: None if name in names else (None, ""))
+    keep_datasets(draft, "pve_storage_datasets", {one["name"] for one in local if one["type"] == "zfs"})
     draft.edit("pve_storage_iscsi_logins", lambda one: (None, f"the login to {one['target']} is left out"))
 
 

@@ -63,7 +63,7 @@ def test_a_bare_machine(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> No
     assert host["resolves_to"] == ["127.0.1.1"]
     assert host["debian"] == {"release": "trixie", "version": "13.1"}
     assert host["container"] is False
-    assert host["kernel"] == {"running": "6.12.1-amd64", "proxmox": False, "installed_proxmox": []}
+    assert host["kernel"] == {"running": "6.12.1-amd64", "proxmox": False, "lacks_zfs": False, "installed_proxmox": []}
     assert machine.proxmox() == {"installed": False, "version": None, "release": None}
 
 
@@ -74,8 +74,21 @@ def test_proxmox_kernels(machine: Machine) -> None:
     assert machine.host()["kernel"] == {
         "running": "6.17.2-1-pve",
         "proxmox": True,
+        "lacks_zfs": False,
         "installed_proxmox": ["6.17.2-1-pve"],
     }
+
+
+@pytest.mark.parametrize(
+    ("modules", "is_loaded", "lacks_zfs"),
+    [("kernel/fs/xfs/xfs.ko.xz:", False, True), ("updates/dkms/zfs.ko.xz:", False, False), ("", True, False)],
+)
+def test_whether_a_kernel_lacks_zfs(machine: Machine, modules: str, is_loaded: bool, lacks_zfs: bool) -> None:
+    write(machine, "/proc/sys/kernel/osrelease", "6.12.1-amd64\n")
+    write(machine, "/lib/modules/6.12.1-amd64/modules.dep", modules)
+    if is_loaded:
+        write(machine, "/sys/module/zfs/version")
+    assert machine.host()["kernel"]["lacks_zfs"] is lacks_zfs
 
 
 @pytest.mark.parametrize(
