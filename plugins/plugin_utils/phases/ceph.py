@@ -14,7 +14,7 @@ from ...module_utils.health import ceph as ceph_health
 from ...module_utils.node.answer import CephInfo, DaemonKind
 from ..ceph import checks as ceph_checks
 from ..ceph.layout import KINDS
-from . import ceph_cluster, hooks, rejoining, removals, storage
+from . import ceph_cluster, ceph_pool_fit, hooks, rejoining, removals, storage
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
 from .context import Data, Host, node_of
 from .model import Call, Note, Phase, Problem, Unknown, Work
@@ -73,6 +73,7 @@ def check(host: Host) -> Work:
                 yield Problem(Finding("", "Proxmox VE is not installed", "Run the playbook site.yml", name))
     yield from map(Problem, plan(host).findings)
     yield from (Note(one) for one in plan(host).notes if one.host not in host.run.postponed)
+    yield from map(Note, ceph_pool_fit.list_findings(host))
 
 
 @PHASE.step("apt_repositories", leaf=True)

@@ -18,7 +18,19 @@ VARIABLE = "pve_validate_known"
 IDS = (
     "backup-copy-unpruned",
     "backup-mirror-retention",
+    "ceph-class-shortage",
+    "ceph-too-many-pgs",
+    "corosync-beside-ceph",
+    "corosync-beside-migration",
     "corosync-bond-mode",
+    "corosync-one-nic",
+    "corosync-one-uplink",
+    "ldap-unverified",
+    "migration-purpose",
+    "mtu-differs",
+    "mtu-of-bond",
+    "subscription-key-shared",
+    "vlan-taken",
 )  # fmt: skip
 
 
@@ -36,8 +48,12 @@ def without_accepted(findings: Iterable[Finding], inventory: Inventory) -> Itera
         if not finding.design:
             yield finding
         elif finding.design not in accepted.get(finding.host, by_any_host):
-            advice = f"To accept this, add `{finding.design}: REASON` to {VARIABLE}"
-            yield replace(finding, hint=". ".join(filter(None, [finding.hint, advice])))
+            yield with_advice(finding)
+
+
+def with_advice(finding: Finding) -> Finding:
+    advice = f"To accept this, add `{finding.design}: REASON` to {VARIABLE}"
+    return replace(finding, hint=". ".join(filter(None, [finding.hint, advice])))
 
 
 def mistakes(inventory: Inventory) -> Iterator[Finding]:
