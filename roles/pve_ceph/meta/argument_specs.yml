@@ -51,7 +51,6 @@ argument_specs:
           C(pve_ceph_repository_url). Otherwise, it gets V(tentacle) on Proxmox VE 9.2 and later, and V(squid) on earlier
           releases. Only C(ceph_upgrade.yml) changes an installed release. With a release that this collection does not know,
           the repositories are left as they are.
-          the repositories are left as they are.
       pve_ceph_repository:
         type: str
         choices: [enterprise, no-subscription, test, manual]
