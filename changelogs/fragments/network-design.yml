@@ -8,6 +8,8 @@ minor_changes:
     and about a VLAN interface that takes a VLAN away from the guests of a bridge.
   - The validation warns about LDAP and Active Directory realms without verified TLS, and about one subscription key on several hosts.
   - The validation proposes ``pve_datacenter_node_dns`` for ``pve_host_dns``, and ``pve_power_bmc`` for a BMC without disks to install on.
+  - One interface of ``node_network``, ``pve_network_interfaces`` or ``pbs_server_interfaces`` can be removed with the state ``absent``.
+  - The health check ``corosync-timeout`` warns if a large cluster needs a lower ``token_coefficient``.
 bugfixes:
   - >-
     The examples no longer migrate over corosync's preferred link, put Ceph on it, or use plain LDAP. If you have copied one,

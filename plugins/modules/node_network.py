@@ -39,6 +39,12 @@ options:
         description: Name of the interface, at most 15 characters.
         type: str
         required: true
+      state:
+        description: V(absent) removes the interface, or the configuration of a NIC, and ignores the other options.
+          It is refused while another interface needs this one. The default is V(present).
+        type: str
+        choices: [present, absent]
+        version_added: 0.7.0
       type:
         description: Type of the interface. By default, the type is derived from the name and the options, as in
           Proxmox VE.
@@ -244,9 +250,12 @@ EXAMPLES = r"""
       - name: vmbr0
         bridge_ports: [bond0]
         bridge_vlan_aware: true
+        mtu: 9000
+      - name: vmbr0.10
         addresses: [192.0.2.11/24, "2001:db8::11/64"]
         gateway: 192.0.2.1
-      - name: bond0.40
+        mtu: 1500
+      - name: vmbr0.40
         addresses: [198.51.100.11/24]
         mtu: 9000
   register: network
@@ -255,8 +264,8 @@ EXAMPLES = r"""
   baremetal.proxmox.node_network_confirm:
     transaction: "{{ network.transaction }}"
     pings:
-      - {address: 192.0.2.1, interface: vmbr0, what: the gateway}
-      - {address: 198.51.100.12, interface: bond0.40, mtu: 9000, what: pve2}
+      - {address: 192.0.2.1, interface: vmbr0.10, what: the gateway}
+      - {address: 198.51.100.12, interface: vmbr0.40, mtu: 9000, what: pve2}
   when: network.transaction is defined
 
 - name: Configure Open vSwitch with an LACP bond and a management address in VLAN 10

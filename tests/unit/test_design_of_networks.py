@@ -180,3 +180,23 @@ def test_a_vlan_interface_below_the_bridge(validate, own, users, warns):
     verdict = validate(**interfaces(BOND, *own), **users)
     assert ids(verdict) == ["vlan-taken"] * warns
     assert not warns or any("vmbr0.94" in text for text in verdict.warnings)
+
+
+GONE = {"name": "vmbr0", "state": "absent"}
+STAYS = has("eno9", MAIN, state="present")
+REMOVALS = {
+    "nothing needs it": (interfaces(STAYS, AWARE | GONE), None),
+    "the only item": (interfaces(GONE), None),
+    "a VLAN on it": (interfaces(GONE, has("vmbr0.10", MAIN)), "while vmbr0.10 needs it"),
+    "a guest on it": (interfaces(STAYS, GONE) | IN_VLAN, "which has state: absent"),
+    "the main address": (interfaces(has("vmbr0", MAIN) | GONE), "the main address"),
+    "overridden": (interfaces(GONE) | {"pve_network_state": "overridden"}, "without network"),
+    "another state": (interfaces(STAYS | {"state": "gone"}), "expected present or absent"),
+    "no name": (interfaces(STAYS, {"state": "absent"}), "without a name"),
+}
+
+
+@pytest.mark.parametrize(("variables", "problem"), REMOVALS.values(), ids=REMOVALS)
+def test_an_absent_interface(validate, variables, problem):
+    errors = validate(nodes=1, **variables).errors
+    assert [problem and problem in text for text in errors] == ([True] if problem else [])

@@ -115,6 +115,13 @@ def parse_conf(text: str) -> Conf:
     return Conf(_last(totem, "cluster_name", ""), version, nodes, priorities, text, _last(device, "host"), **options)
 
 
+def membership_seconds(conf: Conf) -> float:
+    """The least time to form a new membership after a node has failed: the timeouts token and consensus (corosync.conf(5))."""
+    totem = _last(_sections(conf.text), "totem", {})
+    token = _number(totem, "token", 3000) + max(len(conf.nodes) - 2, 0) * _number(totem, "token_coefficient", 650)
+    return (token + _number(totem, "consensus", token * 6 // 5)) / 1000
+
+
 def link_addresses(entry: Mapping[str, str]) -> dict[int, str]:
     """{link number: address} from the keys of a node."""
     matches = {key: re.fullmatch(r"(?:ring|link)([0-9]{1,3})_addr", key) for key in entry}

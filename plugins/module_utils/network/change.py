@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import fcntl
 import functools
-from collections.abc import Callable, Collection, Mapping
+import os
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -21,6 +22,7 @@ from ..node.interfaces.file import parse
 from ..node.machine import Machine, require_root
 from . import connectivity, cutoff, guest_ports, plain_debian
 from .in_use import InUse
+from .interfaces import removal
 from .interfaces.checks import check_interfaces
 from .interfaces.options import INTERFACE
 from .interfaces.plan import InterfacesPlan, dropped_options, gather_interfaces, items, lost_options, plan_interfaces
@@ -63,9 +65,9 @@ class NetworkChange:
         self.node = node
         self.in_use = InUse(node.machine)
         self.transaction = transaction or Transaction(node.machine.cli)
-        self.config = [
+        self.config, self.removed = removal.split(
             {name: value for name, value in item.items() if value is not None} for item in params["config"] or []
-        ]
+        )
         self.overridden = params["state"] == "overridden"
         self.timeout = params["confirm_timeout"]
         self.variable = params["variable"]
@@ -87,16 +89,23 @@ class NetworkChange:
         invalid = [one for one in check_interfaces(self.config, partial=not self.overridden) if not one.warning]
         if self.overridden and not self.config:
             invalid.append(Finding("", "an empty list would leave this host without network"))
-        self._refuse(invalid)
+        self._refuse([*invalid, *removal.check_removals(self.config, self.removed)])
         config, findings, renames = resolve_matches(self.config, known)
         moved = {device.name: name for name, device in renames.items() if device.name != name}
         before = self.node.interfaces()
         physical = {moved.get(name, name) for name, device in known.items() if device.physical}
         names = {moved.get(name, name) for name in known} | {name for one in known.values() for name in one.altnames}
         planner = functools.partial(
-            plan_interfaces, before, overridden=self.overridden, physical=physical, known=names, moved=moved
+            plan_interfaces,
+            before,
+            overridden=self.overridden,
+            physical=physical,
+            known=names,
+            moved=moved,
+            removed=self.removed,
         )
         plan = planner(config)
+        self._refuse(list(self._against_removals(plan, known)))
         if not (findings or plan.findings):
             findings = self._missing_nics(before, plan.text, {str(item["name"]) for item in config}, names, physical)
         files = plan_link_files(renames, self.node.machine.root)
@@ -128,7 +137,39 @@ class NetworkChange:
             additions.prepare(self.node.machine)
             result["transaction"] = self._start(plan, before, config, moved, files, known)
         installs = [Change("install", name) for name in missing]
-        return Declared(result, *installs, wording.whole(result, "the network", [INTERRUPTS]), *cuts)
+        return Declared(
+            result, *installs, wording.whole(result, "the network", [INTERRUPTS]), *self._removals(before, plan), *cuts
+        )
+
+    def _removals(self, before: str, plan: InterfacesPlan) -> list[Change]:
+        old, new = parse(before).interfaces, parse(plan.text).interfaces
+        return [
+            Change("remove", f"the configuration of {name}" if name in new else f"interface {name}", (INTERRUPTS,))
+            for name in dict.fromkeys(self.removed)
+            if name in old and (name not in new or old[name].text() != new[name].text())
+        ]
+
+    def _against_removals(self, plan: InterfacesPlan, known: Mapping[str, Device]) -> Iterator[Finding]:
+        if not self.removed:
+            return
+        yield from removal.still_needed(stack.of_files([plan.text, self.node.included()]), self.removed)
+        sourced = self.node.sourced()
+        # sudo hides it. Then the change is rolled back, because nobody confirms it
+        connected = "".join(os.environ.get("SSH_CONNECTION", "").split()[2:3])
+        may_stay = any(_has(item, connected) or item["method"] == "dhcp" for item in plan.after.values())
+        for name in self.removed:
+            path, old = f"[{name}].state", plan.before.get(name)
+            if name in sourced:
+                yield Finding(path, f"{name} is configured in {sourced[name]}", "Remove it there")
+            elif name in plan.after and plan.after[name]["addresses"]:
+                yield Finding(path, f"{name} holds an address of {name.partition(':')[0]}", "Remove the address there")
+            elif (
+                old
+                and not may_stay
+                and (_has(old, connected) or (name in known and connected in known[name].addresses))
+            ):
+                problem = f"cannot remove {connected}, to which Ansible is connected"
+                yield Finding(path, problem, "Give the address to another interface, or connect to another address")
 
     def _replacements(self, texts: Mapping[str, str]) -> dict[str, tuple[str, str | None]]:
         return {path: (self.node.machine.read(path) or "", text) for path, text in texts.items()}
@@ -223,6 +264,10 @@ class NetworkChange:
             "connectivity": connectivity.record(self.in_use),
         }
         return {"id": self.transaction.start(plan.text, before, change, self.timeout), "timeout": self.timeout}
+
+
+def _has(item: Mapping[str, Any], address: str) -> bool:
+    return any(text.partition("/")[0] == address for text in item["addresses"])
 
 
 def _diff(before: str, after: str, files: Mapping[str, tuple[str, str | None]]) -> list[dict[str, str]]:

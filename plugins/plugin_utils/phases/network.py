@@ -56,12 +56,15 @@ def _member(host: Host) -> bool:
     return bool(host.node["cluster"]["member"])
 
 
+def config(host: Host, names: Variables) -> list[Data]:
+    absent = [{"name": item["name"], "state": "absent"} for item in host.values.absent(names.interfaces)]
+    return [*host.values[names.interfaces], *absent]
+
+
 def options(host: Host, names: Variables = OF_NODE) -> Work:
-    if host.values[names.interfaces]:
-        given = host.values.pick(
-            config=names.interfaces, state=names.state, confirm_timeout="pve_network_confirm_timeout"
-        )
-        yield Call({**given, "variable": names.interfaces, "host": host.name})
+    if items := config(host, names):
+        given = host.values.pick(state=names.state, confirm_timeout="pve_network_confirm_timeout")
+        yield Call({"config": items, **given, "variable": names.interfaces, "host": host.name})
 
 
 @PHASE.decision

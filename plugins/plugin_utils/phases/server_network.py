@@ -17,7 +17,7 @@ _VARIABLES = network.Variables("pbs_server_interfaces", "pbs_server_network_stat
 @PHASE.decision
 def wanted(host: Host) -> bool:
     """On all servers, because those that change check whether they can still reach the others."""
-    return any(host.run.host(name).values[_VARIABLES.interfaces] for name in host.run.play)
+    return any(network.config(host.run.host(name), _VARIABLES) for name in host.run.play)
 
 
 @PHASE.step("node_network", reads=True)

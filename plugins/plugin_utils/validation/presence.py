@@ -15,20 +15,21 @@ from ...module_utils.core.resource import Item
 from ...module_utils.resources.all import RESOURCES
 
 PLACEMENT = "pve_ha_placement"
+INTERFACES = ("pve_network_interfaces", "pbs_server_interfaces")
 LISTS = {one.variable: one for one in RESOURCES if one.variable and (one.listed or not one.single)}
 
 
 def split(variable: str, value: object) -> tuple[object, dict[int, Item]]:
     """Return the value without its absent items, and these by their positions."""
-    applies = variable == PLACEMENT or (variable in LISTS and not LISTS[variable].reads_absent)
+    applies = variable in (PLACEMENT, *INTERFACES) or (variable in LISTS and not LISTS[variable].reads_absent)
     if not applies or not isinstance(value, list):
         return value, {}
     staying: list[object] = []
     absent = {}
     for position, item in enumerate(value):
         state = item.get("state") if isinstance(item, Mapping) else None
-        if state == "absent":
-            absent[position] = dict(item) if variable == PLACEMENT else LISTS[variable]().essential(item)
+        if state == "absent" and (variable not in INTERFACES or item.get("name")):
+            absent[position] = LISTS[variable]().essential(item) if variable in LISTS else dict(item)
         elif state == "present":
             staying.append({key: one for key, one in item.items() if key != "state"})
         else:

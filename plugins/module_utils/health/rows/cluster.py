@@ -12,12 +12,14 @@ from typing import TYPE_CHECKING
 
 from ...core.lost_node import advice
 from ...node import shutdown_record
-from ..check import NEEDS_INVENTORY, Consumer, Context, Fault, Faults, Quiet, Rows, Severity
+from ..check import NEEDS_INVENTORY, SELDOM, Consumer, Context, Fault, Faults, Quiet, Rows, Severity
 
 if TYPE_CHECKING:
     from ...node.answer import ClusterInfo
 
 ROWS = Rows()
+# With more, a new membership may come too late for HA's watchdog (pve-docs, pvecm.adoc, "Changing the Token Coefficient")
+_FENCING_SECONDS = 45
 
 
 @dataclass
@@ -83,6 +85,12 @@ class Corosync:
                 links.append(Link(one["number"], one["address"], name, peer["connected"]))
         device = cluster["qdevice"] or {}
         return cls(links, cluster["votes"]["expected"], device.get("state"), device.get("votes"))
+
+
+@dataclass
+class MembershipTime:
+    seconds: float
+    nodes: int
 
 
 @dataclass
@@ -208,6 +216,26 @@ def qdevice(reading: Corosync, context: Context) -> Faults:
         )
     elif reading.qdevice_state and not reading.qdevice_state.startswith("A,V"):
         yield Fault("the QDevice does not vote", hint=context.check.advice)
+
+
+@ROWS.add(
+    "corosync-timeout",
+    MembershipTime,
+    title="Corosync needs more than {limit} seconds to go on without a failed node, as in a large cluster from before 9.2",
+    advice="Set 'token_coefficient: 125' or less in the totem section of /etc/pve/corosync.conf, and increase config_version",
+    severity=Severity.WARNING,
+    limit=30,
+    rounds=SELDOM,
+)
+def membership_time(reading: MembershipTime, context: Context) -> Faults:
+    if reading.seconds <= context.check.limit:
+        return
+    text = f"with {reading.nodes} nodes, corosync needs {reading.seconds:.1f} s to go on after one has failed"
+    if reading.seconds > _FENCING_SECONDS:
+        text += ", so HA can fence all of them"
+    else:
+        text += f". From {_FENCING_SECONDS} s on, HA can fence all of them"
+    yield Fault(text, hint=context.check.advice)
 
 
 @ROWS.add(

@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, cast
 
+from ...cluster import corosync
+from ...cluster.membership import LOCAL_CONF
 from ...core.errors import ProxmoxError
 from ...lease import losses
 from ...node import host_keys
@@ -17,6 +19,7 @@ from ...sdn import readings as sdn_readings
 from ...sdn import runtime as sdn_runtime
 from .. import mounts as storage_mounts
 from ..check import typed
+from ..rows.cluster import MembershipTime
 from ..rows.machine import Api, Certificate, HostKey, MissingNic, Zone
 from ..rows.storages import Replication, Storage, Unmounted
 from . import inactive, machine
@@ -103,6 +106,13 @@ def api(probe: Probe) -> Readings:
     connection = probe.connect()
     if isinstance(connection, ProxmoxError):
         yield Api(answers=False, error=str(connection))
+
+
+@SOURCES.add("totem", MembershipTime, on=Machines.CLUSTER)
+def membership_time(probe: Probe) -> Readings:
+    if text := probe.machine.read(LOCAL_CONF):
+        conf = corosync.parse_conf(text)
+        yield MembershipTime(corosync.membership_seconds(conf), len(conf.nodes))
 
 
 @SOURCES.add("host-key", HostKey, on=Machines.NODES)

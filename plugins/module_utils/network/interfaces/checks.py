@@ -86,7 +86,10 @@ def _single(item: Mapping[str, Any]) -> Iterator[Finding]:
         yield Finding("type", f"expected one of {', '.join(terms.TYPES)}, found {_shown(kind)}")
         return
     for field in item:
-        if field not in terms.FIELDS:
+        if field == "state":
+            if item[field] not in (None, "present"):
+                yield Finding(field, f"expected present or absent, found {_shown(item[field])}")
+        elif field not in terms.FIELDS:
             yield Finding(str(field), f"unknown key{did_you_mean(field, sorted(terms.FIELDS))}")
         elif field not in terms.COMMON | terms.OWN[kind] and terms.given(item, field):
             owners = [name for name, fields in terms.OWN.items() if field in fields]

@@ -17,6 +17,7 @@ _TEXTS: dict[str, Any] = {"type": "list", "elements": "str"}
 
 INTERFACE: dict[str, dict[str, Any]] = {
     "name": {"type": "str", "required": True},
+    "state": {"type": "str", "choices": ["present", "absent"]},
     "type": {"type": "str", "choices": list(TYPES)},
     "autostart": {"type": "bool", "default": True},
     "method": {"type": "str", "choices": ["static", "dhcp", "manual"]},

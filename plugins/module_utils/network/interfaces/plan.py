@@ -90,12 +90,13 @@ def plan_interfaces(
     physical: Collection[str],
     known: Collection[str],
     moved: Mapping[str, str] | None = None,
+    removed: Collection[str] = (),
 ) -> InterfacesPlan:
     """C(physical) are the NICs of the machine, C(known) all its devices.
 
     For listed interfaces, lines without a matching option are kept, as are comments if the item has none. Other interfaces
     stay byte for byte. With C(overridden), all of these are removed. C(moved) renames NICs, {old name: new name}, in interfaces
-    that are not listed.
+    that are not listed. C(removed) names single interfaces to remove. Of a NIC, only its configuration goes.
     """
     document = parse(text)
     before = items(document, physical)
@@ -106,9 +107,13 @@ def plan_interfaces(
     nics = {name: _nic(name) for name in document.interfaces if name in physical}
     after = nics if overridden else _moved(before, moved or {})
     after = {name: item for name, item in after.items() if not _drops(item, listed)}
+    after = _without(after, removed) | {name: nics[name] for name in removed if name in nics}
     after |= _spread(listed, {} if overridden else before)
     _complete(before, after, listed, {*physical, *known})
-    changed = _document(document, before, after, physical, overridden)
+    unknown = [name for name in removed if name in document.interfaces and name not in before]
+    for name in unknown:
+        del document.interfaces[name]
+    changed = _document(document, before, after, physical, overridden) or bool(unknown)
     if not changed and (not overridden or has_source(document) or not listed):
         return InterfacesPlan(text, before, after, _findings(before, after, listed, known, document))
     draft = None if overridden else edit_file(text, document)
@@ -182,6 +187,15 @@ def _kept(entry: dict[str, Any], old: Item | None, overridden: bool) -> dict[str
 def _drops(item: Item, listed: Mapping[str, Item]) -> bool:
     """Whether an alias only holds an address that its listed parent no longer has."""
     return item["type"] == "alias" and terms.parent_of(item) in listed and item["name"] not in listed and _plain(item)
+
+
+def _without(found: Mapping[str, Item], removed: Collection[str]) -> dict[str, Item]:
+    """Aliases that only hold further addresses go with their parent."""
+    return {
+        name: item
+        for name, item in found.items()
+        if name not in removed and not (item["type"] == "alias" and terms.parent_of(item) in removed and _plain(item))
+    }
 
 
 def _spread(listed: Mapping[str, Item], before: Mapping[str, Item]) -> dict[str, Item]:

@@ -14,6 +14,7 @@ from ....module_utils.core.findings import Finding
 from ....module_utils.network.interfaces.checks import check_interfaces
 from ....module_utils.network.interfaces.mtu import effective
 from ....module_utils.network.interfaces.options import INTERFACE
+from ....module_utils.network.interfaces.removal import check_removals
 from ....module_utils.node.interfaces import stack, terms
 from ...common.findings import Place, listed, missing_reference
 from ...common.ip import address, network, reserved
@@ -40,6 +41,10 @@ def interfaces(host: Host) -> list[Mapping[str, Any]]:
     return [item for item in host.get(INTERFACES, ()) if isinstance(item, Mapping) and item.get("name")]
 
 
+def absent_interfaces(host: Host, variable: str) -> dict[str, Mapping[str, Any]]:
+    return {str(item["name"]): item for item in host.absent.get(variable, {}).values()}
+
+
 def interface_place(host: Host, interface: Mapping[str, Any], key: str) -> Place:
     return Place(host.name, f"{INTERFACES}[{interface['name']}].{key}")
 
@@ -47,7 +52,9 @@ def interface_place(host: Host, interface: Mapping[str, Any], key: str) -> Place
 def missing_bridge(inventory: Inventory, place: Place, name: str) -> Iterator[Finding]:
     """A warning, because the inventory need not list all interfaces. The installer of Proxmox VE creates vmbr0."""
     known = inventory.once("bridges", (), lambda: _bridges(inventory))
-    if known and name != "vmbr0" and name not in known:
+    if all(name in absent_interfaces(host, INTERFACES) for host in inventory):
+        yield place.finding(f"needs the bridge `{name}`, which has state: absent", "Use another bridge")
+    elif known and name != "vmbr0" and name not in known:
         yield missing_reference(place, "bridge", name, sorted(known), unlisted=INTERFACES)
 
 
@@ -262,6 +269,25 @@ def interface_list(host: Host, variable: str, state: str) -> Iterator[Finding]:
         findings = [one.inside(variable) for one in found]
         yield from (replace(finding, host=host.name) for finding in findings)
         yield from _types(host, variable, config, {finding.path for finding in findings})
+    if variable in host.absent:
+        yield from (replace(one.inside(variable), host=host.name) for one in _removals(host, variable, state))
+
+
+def _removals(host: Host, variable: str, state: str) -> Iterator[Finding]:
+    staying = [_plain(item) for _place, item in host.items(variable)]
+    absent = absent_interfaces(host, variable)
+    yield from check_removals(staying, absent)
+    if not staying and host.get(state) == "overridden":
+        yield Finding("", "only has absent items, so overridden would leave this host without network")
+    main = address(host.get("pve_host_address") or host.connection.get("ansible_host"))
+    if main is not None and not any(_has(item, main) for item in staying):
+        for name in (name for name, item in absent.items() if _has(item, main)):
+            hint = "Give the address to another interface"
+            yield Finding(f"[{name}].state", f"cannot remove {main}, the main address of this host", hint)
+
+
+def _has(item: Mapping[str, Any], ip: Any) -> bool:
+    return any(address(text.partition("/")[0]) == ip for text in terms.name_list(item.get("addresses")))
 
 
 def _plain(item: Mapping[str, Any]) -> dict[str, Any]:

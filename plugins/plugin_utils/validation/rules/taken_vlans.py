@@ -27,7 +27,7 @@ BridgeVlan = tuple[str, int]
 def taken(inventory: Inventory) -> Iterator[Finding]:
     """Guests count wherever they are now, because they can move to any node."""
     for host in inventory:
-        interfaces = index_interfaces(addresses.interfaces(host))
+        interfaces = index_interfaces(map(dict, addresses.interfaces(host)))
         for name, (bridge, tag) in _below_bridges(interfaces):
             users = inventory.once("users of VLANs", (), lambda: _users(inventory)).get((bridge, tag))
             if not users:

@@ -97,6 +97,12 @@ def new_host_key(rack):
     rack.pve2.files["/etc/ssh/ssh_host_rsa_key.pub"] = "ssh-rsa AAAAnew root@pve2\n"
 
 
+def old_token_coefficient(rack):
+    nodes = "".join(f"node {{\nname: pve{number}\nnodeid: {number}\n}}\n" for number in range(1, 31))
+    for node in (rack.pve1, rack.pve2, rack.pve3):
+        node.files["/etc/corosync/corosync.conf"] = f"nodelist {{\n{nodes}}}\ntotem {{\ncluster_name: rack\n}}\n"
+
+
 def short_of_memory(rack):
     rack.pve2.files["/proc/meminfo"] = "MemTotal: 100 kB\nMemAvailable: 1 kB\n"
 
@@ -145,6 +151,7 @@ FAULTS = {
     "packages/pbs1": ("unconfigured: pve-manager", sets("pbs1.files", UNPACKED)),
     "networking/pve2": ("would boot without a network", sets("pve2.disabled", {"networking"})),
     "networking/pbs1": ("would boot without a network", sets("pbs1.disabled", {"networking"})),
+    "corosync-timeout": ("needs 46.6 s to go on after one has failed, so HA can fence", old_token_coefficient),
     "low-memory/pve2": ("only 1.0% is free", short_of_memory),
     "oom/pve2/host": ("the kernel killed kvm", killed),
     "host-key/pve2": ("its SSH host key is not", new_host_key),

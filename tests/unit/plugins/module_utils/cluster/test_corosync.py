@@ -181,3 +181,19 @@ def test_qdevice(own: str, device: str, expected: dict) -> None:
 
 def test_nothing_without_corosync() -> None:
     assert corosync.parse_quorum("Cannot initialize QUORUM service\n") is None
+
+
+@pytest.mark.parametrize(
+    ("nodes", "totem", "seconds"),
+    [
+        (1, "", 6.6),
+        (5, "", 10.89),
+        (30, "", 46.64),
+        (30, "token_coefficient: 125", 14.3),
+        (3, "token: 10000\nconsensus: 20000", 30.65),
+    ],
+)
+def test_the_time_for_a_new_membership(nodes, totem, seconds):
+    entries = "".join(f"node {{\nname: pve{number}\n}}\n" for number in range(nodes))
+    text = f"nodelist {{\n{entries}}}\ntotem {{\n{totem}\n}}\n"
+    assert corosync.membership_seconds(corosync.parse_conf(text)) == seconds
