@@ -179,7 +179,8 @@ def _prohibitions(machine: Machine, disk: dict[str, Any]) -> list[str]:
         shared = groups & {entry.get("volume_group") for entry in other["contents"]}
         if shared and other is not disk and not (disk.get("wwn") and disk["wwn"] == other.get("wwn")):
             found.append(f"the volume group {min(shared)} also uses {other['device']}")
-    if "" in _clusters(disk) and not _may_have_osds(machine):
+    unknown = [entry for entry in disk["contents"] if entry.get("osd_fsid") and not entry.get("cluster_fsid")]
+    if unknown and not _may_have_osds(machine):
         found.append("it holds an OSD of an unknown cluster")
     return found
 

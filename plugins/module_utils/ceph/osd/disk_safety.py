@@ -279,9 +279,14 @@ def only_osd_parts(device: str, contents: Sequence[Mapping[str, Any]]) -> bool:
 
 def only_ceph(contents: Sequence[Mapping[str, Any]]) -> bool:
     """Whether a disk has no data besides that of OSDs, also on partitions or on volumes with other names."""
-    volumes = sum(len(one["logical_volumes"]) for one in contents if one["what"] == "lvm")
-    kinds = {one["what"] for one in contents} - {"held", "lvm", "partition", "partition_table", *_LABELS}
-    return not kinds and volumes <= sum(one["what"] == "ceph_osd" for one in contents)
+    labeled = [one["device"] for one in contents if one["what"] in _LABELS]
+    parts = [one["device"] for one in contents if one["what"] == "ceph_osd"]
+    for one in contents:
+        if one["what"] == "lvm" and len(one["logical_volumes"]) > parts.count(one["device"]):
+            return False
+        if one["what"] == "partition" and one["device"] not in labeled:
+            return False
+    return all(one["what"] in ("held", "lvm", "partition", "partition_table", *_LABELS) for one in contents)
 
 
 def possible_leftovers(device: str, contents: Sequence[Mapping[str, Any]]) -> bool:

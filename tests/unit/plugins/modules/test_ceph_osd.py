@@ -219,6 +219,8 @@ def test_class_and_place(world: OsdWorld) -> None:
     predicted = world.run(*config, check=True)
     assert predicted["diff"]["before"]["osd.0"]["device_class"] == "ssd"
     assert predicted["diff"]["after"]["osd.1"]["device_class"] == "hdd"
+    assert [one["osd"] for one in predicted["changes"] if "device_class" in one["set"]] == [0, 1]
+    assert "osd.0: device class ssd -> hdd" in str(predicted)
     world.run(*config)
     assert world.writes == [
         "osd crush rm-device-class ids=['osd.0']",
