@@ -13,13 +13,12 @@ from __future__ import annotations
 
 import errno
 import re
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 from ...ceph.connection import CephError
 from ...core.changes import refuse
-from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, Invalid, expected, listed
 from ...core.kinds import Kind, read_bool
 from ...core.resource import Field, Item
@@ -195,9 +194,8 @@ class CephSetting(CephResource):
         for row in self._stored(api):
             if f"{row['who']} {row['name']}" not in full_ratios.NAMES:
                 yield row
-        for name, ratio in full_ratios.read(api).items() if full_ratios.NAMES.keys() & identities else ():
-            if ratio != full_ratios.DEFAULTS[name] or name in self.wanted_ratios:
-                yield {"who": full_ratios.WHO, "name": name, "value": f"{ratio:f}", "secret_value": f"{ratio:f}"}
+        if full_ratios.NAMES.keys() & identities:
+            yield from full_ratios.list_rows(api, self.wanted_ratios)
 
     def _stored(self, api: Any) -> Iterable[Mapping[str, Any]]:
         for row in api.command("config dump"):
@@ -214,7 +212,7 @@ class CephSetting(CephResource):
         settled, findings = [], []
         for item in items:
             if item.key in full_ratios.NAMES:
-                settled += self._settle_ratio(api, item)
+                settled += full_ratios.settle(api, item)
                 continue
             name, values = self.place(item.key)[1], dict(item.values)
             for option, text in item.values.items():
@@ -238,23 +236,8 @@ class CephSetting(CephResource):
                         findings.append(item.finding(option, problem))
             settled.append(replace(item, values=values))
         refuse(findings)
+        self.wanted_ratios = full_ratios.NAMES.keys() & {item.key for item in settled}
         return settled
-
-    def _settle_ratio(self, api: Any, item: Any) -> list[Any]:
-        """Return nothing for a default that is in force."""
-        name, values = full_ratios.NAMES[item.key], dict(item.values)
-        for option, text in item.values.items():
-            if text is None:
-                continue
-            try:
-                ratio = full_ratios.parse(text)
-            except Invalid as error:
-                refuse([item.finding(option, error.finding.problem)])
-            if ratio == full_ratios.DEFAULTS[name] and ratio == full_ratios.read(api)[name]:
-                return []
-            values[option] = f"{ratio:f}"
-        self.wanted_ratios = {*self.wanted_ratios, name}
-        return [replace(item, values=values)]
 
     @staticmethod
     def _help(api: Any, name: str) -> Mapping[str, Any] | None:
@@ -285,35 +268,17 @@ class CephSetting(CephResource):
                 yield error.finding.inside("value")
 
     def arrange(self, changes: Sequence[Any], present: Mapping[str, Any]) -> Sequence[Any]:
-        """The ratios keep their order all the time: first the lowest of those that fall, then the highest that rise."""
-
-        def position(change: Any) -> tuple[int, int]:
-            if change.key not in full_ratios.NAMES:
-                return 0, 0
-            rank = list(full_ratios.NAMES).index(change.key)
-            return (1, rank) if _is_lowered(change) else (2, -rank)
-
-        return sorted(changes, key=position)
+        return sorted(changes, key=full_ratios.position)
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
-        ratios = {full_ratios.NAMES[change.key]: change for change in changes if change.key in full_ratios.NAMES}
-        if ratios:
-            yield from _disorders(ratios, full_ratios.read(api))
-        full = ratios.get(full_ratios.FULL)
-        if full and _is_lowered(full) and (osds := full_ratios.list_fuller_osds(api, _new_ratio(full))):
-            problem = f"Ceph would stop all writes, because of the data on {listed(osds)}"
-            yield full.finding("value", problem, "Free space or add OSDs first")
+        yield from full_ratios.list_problems(api, changes)
 
     def early_problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
-        ratios = {full_ratios.NAMES[change.key]: change for change in changes if change.key in full_ratios.NAMES}
-        return _disorders(ratios, full_ratios.DEFAULTS)
+        return full_ratios.list_disorders(changes, full_ratios.DEFAULTS)
 
     def effects(self, change: Any) -> Iterable[str]:
-        if change.key not in full_ratios.NAMES:
-            return super().effects(change)
-        # writes that fit now may be refused afterwards
-        return [INTERRUPTS] if full_ratios.NAMES[change.key] == full_ratios.FULL and _is_lowered(change) else []
+        return full_ratios.list_effects(change) if change.key in full_ratios.NAMES else super().effects(change)
 
     def in_inventory(self, row: Mapping[str, Any]) -> bool:
         return row["name"] in full_ratios.DEFAULTS or super().in_inventory(row)
@@ -328,7 +293,7 @@ class CephSetting(CephResource):
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         (value,) = form.values()
         if change.key in full_ratios.NAMES:
-            full_ratios.write(api, full_ratios.NAMES[change.key], _new_ratio(change))
+            full_ratios.apply(api, change)
         else:
             api.tell("config set", **self.head(change.key, None), value=value)
 
@@ -336,26 +301,6 @@ class CephSetting(CephResource):
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         if change.key in full_ratios.NAMES:
-            full_ratios.write(api, full_ratios.NAMES[change.key], _new_ratio(change))
+            full_ratios.apply(api, change)
         else:
             api.tell("config rm", **self.head(change.key, None))
-
-
-def _new_ratio(change: Any) -> float:
-    return float(next(iter(change.to_set.values()), full_ratios.DEFAULTS[full_ratios.NAMES[change.key]]))
-
-
-def _is_lowered(change: Any) -> bool:
-    old = change.present.raw["value"] if change.present else full_ratios.DEFAULTS[full_ratios.NAMES[change.key]]
-    return _new_ratio(change) < float(old)
-
-
-def _disorders(changes: Mapping[str, Any], present: Mapping[str, float]) -> Iterator[Finding]:
-    """C(changes): by the name of their ratio."""
-    after = {**present, **{name: _new_ratio(change) for name, change in changes.items()}}
-    for lower, higher, problem in full_ratios.list_disorders(after):
-        if change := changes.get(lower) or changes.get(higher):
-            yield change.finding("value", problem, "Set both")
-    if full_ratios.FULL in changes and after[full_ratios.FULL] > full_ratios.FAILSAFE:
-        problem = f"Ceph reports an error unless osd_failsafe_full_ratio ({full_ratios.FAILSAFE} by default) is higher"
-        yield changes[full_ratios.FULL].finding("value", problem, warning=True)
