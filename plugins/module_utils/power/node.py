@@ -19,7 +19,7 @@ from ..core.errors import InputError, Timeout
 from ..core.findings import listed
 from ..core.options import Options
 from ..core.wait import Deadline
-from ..node import commands, shutdown_record
+from ..node import commands, networking, shutdown_record
 from ..node.files import write
 from ..node.machine import Machine
 from ..node.shutdown_record import SHUTDOWN
@@ -91,6 +91,9 @@ class Node:
 
     def off(self) -> None:
         self._require_stopped()
+        # no refusal, because the power may be about to fail
+        if networking.is_missing_at_boot(self.machine):
+            self.module.warn(f"{self.machine.hostname}: {networking.PROBLEM}. Enable it on the console after the start.")
         if self._change("turn off", self.machine.hostname):
             self.machine.cli.run(_POWER_OFF)
 

@@ -92,3 +92,12 @@ def test_lock_is_lost_while_the_gate_waits(cluster):
 
     on_asking_for_tasks(cluster, take_over)
     assert "held by alice" in refusal(cluster)
+
+
+@pytest.mark.parametrize("state", ["disabled", "masked"])
+def test_reboot_without_networking_at_boot(cluster, state):
+    cluster.machine.cli.networking = state
+    for options in ({}, {"force": True}, {"check": True}):
+        assert "would boot without a network" in cluster.gate("entered", step="reboot", **options)["msg"]
+    assert (cluster.api.writes, cluster.record.read().steps) == ([], {})
+    cluster.passes("entered", step="restart")

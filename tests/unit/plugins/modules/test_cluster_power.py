@@ -51,6 +51,7 @@ class Power:
         self.base, self.api, self.machine = base, base.api, base.machine
         self.answers, self.commands, self.delays, self.flags, self.health = {}, [], [], set(), {}
         self.active, self.writes_left, self.up_from = {"pvestatd.service"}, None, 3
+        self.networking = "enabled"
         self._send = self.api.send
         monkeypatch.setattr(self.api, "send", self.send)
         monkeypatch.setattr(self.machine.cli, "run", self.command)
@@ -74,6 +75,8 @@ class Power:
         line = " ".join(argv)
         if argv[1] == "is-active":
             return Output(argv, 0, "active" if argv[2] in self.active else "inactive")
+        if argv[1] == "show":
+            return Output(argv, 0, f"Id={argv[-1]}\nActiveState=active\nUnitFileState={self.networking}\n")
         if argv[1] == "stop":
             self.active.remove(argv[2])
         self.commands.append(line)
@@ -374,6 +377,14 @@ def test_steps_of_a_node_without_a_reboot(power):
     power.node("released")
     assert power.commands == ["systemctl daemon-reload"]
     assert not (power.machine.lstat(node.HOLD) or power.machine.lstat(node.STOPPED))
+
+
+def test_node_goes_off_with_a_warning_if_it_would_boot_without_a_network(power):
+    power.put("/run/x", "")
+    power.stop()
+    power.networking = "disabled"
+    result = power.node("off")
+    assert result["changed"] and "networking.service" in result["warnings"][0]
 
 
 def test_booted_node_waits_for_pve_guests_and_new_osds(power):

@@ -409,3 +409,11 @@ def test_only_the_kinds_of_the_wanted_guests_are_listed(world: World, monkeypatc
 
 def guest(vmid: int, state: str = "running") -> dict[str, object]:
     return {"vmid": str(vmid), "status": state}
+
+
+def test_a_disabled_network_needs_a_repair(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    arguments = {"gather": ["services"], "services": ["networking"]}
+    bare(world)
+    assert "networking_repairs" not in run(monkeypatch, node_info, world, arguments)["node"]
+    world.cli.networking = "disabled"
+    assert run(monkeypatch, node_info, world, arguments)["node"]["networking_repairs"] == ["enable"]

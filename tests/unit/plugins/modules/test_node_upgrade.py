@@ -93,6 +93,14 @@ def test_replaced_libraries_require_a_reboot(machine: Machine, monkeypatch: Any)
     assert result["reboot_required"] == ["program20: uses replaced libraries"]
 
 
+def test_a_disabled_network_is_an_obstacle_to_the_reboot(machine, monkeypatch):
+    calls = Call(UPDATE), Call(SIMULATE, stdout=PLAN)
+    assert "reboot_obstacle" not in run(machine, monkeypatch, *calls, _ansible_check_mode=True)
+    machine.cli.networking = "disabled"
+    assert "networking.service" in run(machine, monkeypatch, *calls, _ansible_check_mode=True)["reboot_obstacle"]
+    assert "reboot_obstacle" not in run(machine, monkeypatch, Call(UPDATE), Call(SIMULATE), _ansible_check_mode=True)
+
+
 def test_power_cut_while_dpkg_configures(machine, monkeypatch):
     status = "/var/lib/dpkg/status"
     write(machine, status, f"Package: {KERNEL}\nStatus: install ok half-configured\n")
