@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 
-from . import guests, paths
+from . import devices, guests, paths
 from .devices import Config
+from .storage import activation
 from .text import truth
 
 _ZERO = ("cpu", "disk", "mem", "netin", "netout", "uptime")
@@ -14,7 +15,15 @@ _PRESSURE = tuple(f"pressure{what}{how}" for what in ("cpu", "io", "memory") for
 
 def _only_for_backup(kind: str, vmid: str, values: Config) -> bool:
     """vzdump reads the disks of a stopped VM or a template through a paused QEMU (PVE/VZDump/QemuServer.pm)."""
-    return kind == "qemu" and values.get("lock") == "backup" and not guests.running(vmid)
+    if kind != "qemu" or values.get("lock") != "backup" or guests.running(vmid):
+        return False
+    try:
+        for key in values:
+            if devices.VOLUMES[kind].fullmatch(key) and "media=cdrom" not in str(values[key]):
+                activation.require(devices.parse(str(values[key]))[0])
+    except activation.Lost:
+        return False
+    return True
 
 
 def vmstatus(kind: str, vmid: str, values: Config) -> Config:
