@@ -11,3 +11,7 @@ bugfixes:
   - >-
     ``recover.yml`` reports the removal of a stale lock as a change. A guest of which no copy has survived no longer keeps the
     record of the loss open.
+  - >-
+    ``recover.yml`` drops a pending disk or ISO image that the guest's new node does not have. The guest did not start with it.
+  - >-
+    If a recovered guest fails to start, ``recover.yml`` still says which copy it has, and what could not be saved.

@@ -53,6 +53,17 @@ def without_stale_lock(text: str) -> str:
     return text
 
 
+def without_pending(text: str, keys: Collection[str]) -> str:
+    """Return the file without these pending settings."""
+    sections = []
+    for section in _SECTION.split(text):
+        lines = section.split("\n")
+        if GuestConfig.from_file(section).pending.settings:
+            lines = [line for line in lines if line.partition(":")[0] not in keys]
+        sections.append("\n".join(lines))
+    return "".join(sections)
+
+
 def with_restored_volumes(text: str, restored: Section, kept: Collection[str], slots: Mapping[str, str]) -> str:
     """Return a guest's latest settings with the volumes of its restored backup, except in the slots that are C(kept).
 
@@ -85,11 +96,16 @@ def _with_volume(setting: str, old: str, new: str, size: str) -> str:
     return ",".join([*words, *([f"size={size}"] if size else [])])
 
 
-def rewrite_config(machine: Machine, guest: Guest, edits: Mapping[str, str | None]) -> bool:
-    """For a guest whose node was lost. Its stale lock is removed, too. Return whether the file has changed."""
+def rewrite_config(
+    machine: Machine, guest: Guest, edits: Mapping[str, str | None], reverted: Collection[str] = ()
+) -> bool:
+    """For a guest whose node was lost. Its stale lock is removed, too. Return whether the file has changed.
+
+    C(reverted): the pending settings to drop.
+    """
     if (before := machine.read(guest.config_file)) is None:
         raise ProxmoxError(f"it has left {guest.node} meanwhile. Run again")
-    text = without_stale_lock(before)
+    text = without_pending(without_stale_lock(before), reverted)
     if edits:
         text = edit(text, edits)
     if text != before:

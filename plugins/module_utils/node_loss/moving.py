@@ -83,6 +83,7 @@ class Mover:
     def _attempt_to_bring(self, rescue: Rescue) -> None:
         try:
             self._bring(rescue)
+            rescue.has_arrived = rescue.action != KEEP
             if not rescue.start:
                 self._hand_over(rescue.guest)
         except ProxmoxError as error:
@@ -119,16 +120,17 @@ class Mover:
     def _bring(self, rescue: Rescue) -> None:
         guest = rescue.guest
         if rescue.action == KEEP:
-            if self._ledger.state.rejoining.get(guest.node) and not self._outage.is_being_changed(guest):
+            is_due = self._ledger.state.rejoining.get(guest.node) or rescue.reverted
+            if is_due and not self._outage.is_being_changed(guest):
                 change = wording.item("repair", f"the configuration of {guest.title}")
-                self._ledger.make(change, partial(rewrite_config, self._machine, guest, rescue.edits))
+                self._ledger.make(change, partial(rewrite_config, self._machine, guest, rescue.edits, rescue.reverted))
             return
         with self._ledger.making(rescue.change(rescue.action)):
             if self._ledger.state.guests[guest.vmid].ha_state:
                 despite_lost_answers(partial(ha.take, self._api, guest.sid))
                 holds.pin(self._outage, self._ledger, guest, self._ledger.state.guests[guest.vmid].origin)
             self._require_idle(guest)
-            rewrite_config(self._machine, guest, {} if rescue.job else rescue.edits)
+            rewrite_config(self._machine, guest, {} if rescue.job else rescue.edits, rescue.reverted)
             if rescue.job:
                 self._restore(rescue, rescue.job)
             elif rescue.node != guest.node:

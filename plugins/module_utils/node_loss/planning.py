@@ -17,7 +17,9 @@ from functools import cached_property
 from ..core.findings import Finding, listed
 from ..core.lost_node import advice
 from ..guests.config import Section
+from ..guests.devices import Disk
 from ..guests.guest import VM, Guest
+from ..guests.volume_id import VolumeId
 from ..lease.losses import Affected
 from ..maintenance import config_text
 from ..resources.backups.catalog import Backup, Catalog
@@ -57,7 +59,9 @@ class Planner:
         if config.lock in ("create", "destroyed") and not self._request.only_moves:
             return Rescue(guest, STAY, guest.node, remarks=[f"It is incomplete (lock: {config.lock})"])
         if self._outage.will_be_online(guest.node) and self.is_intact(guest):
-            return Rescue(guest, KEEP, guest.node, dict.fromkeys(list_data_disks(config), Copy(DISK)), start=start)
+            kept = Rescue(guest, KEEP, guest.node, dict.fromkeys(list_data_disks(config), Copy(DISK)), start=start)
+            self._revert_pending_disks(kept)
+            return kept
         candidates = Candidates(self._outage, self._copies, self._catalog, self._space, guest, affected)
         if loss := self._describe_loss(guest, candidates):
             return loss
@@ -140,9 +144,9 @@ class Planner:
             return
         if rescue.action == MOVE:
             rescue.edits |= dict.fromkeys(rescue.lost)
+            self._revert_pending_disks(rescue)
         for slot, disk in config.disks.items():
-            is_local_disc = disk.is_cd_drive and self._view.get_storage(disk.needed_storage).is_local
-            if is_local_disc and not self._view.find_volume(node, disk.file):
+            if self._lacks_disc(node, disk):
                 rescue.edits[slot] = "none,media=cdrom"
                 rescue.remarks.append(f"{disk.file} is ejected, because {node} does not have it")
         memory = config.disks_with_memory_state.get("vmstate")
@@ -153,6 +157,25 @@ class Planner:
         if memory and not (is_current and self._view.get_storage(memory.storage).is_shared):
             rescue.edits |= dict.fromkeys(config_text.HIBERNATION)
             rescue.remarks.append("It was hibernated, and will boot anew")
+
+    def _revert_pending_disks(self, rescue: Rescue) -> None:
+        """A start attaches them without looking whether they exist (vmconfig_apply_pending in PVE/QemuServer.pm)."""
+        guest, node = rescue.guest, rescue.node
+        for slot, disk in self._view.read_config_file(guest).pending.disks.items():
+            doubts: list[str] = []
+            # a container's new mount point has only a size so far
+            if disk.holds_data and VolumeId.parse(disk.volume):
+                is_missing = not self._copies.find(guest, disk, node, doubts)
+            else:
+                is_missing = self._lacks_disc(node, disk)
+            # on its own node, a storage that does not answer still has the volume
+            if is_missing and not (doubts and node == guest.node):
+                rescue.reverted.append(slot)
+                rescue.remarks.append(f"Its pending {slot} is dropped, because {node} does not have {disk.location}")
+
+    def _lacks_disc(self, node: str, disk: Disk) -> bool:
+        is_local_disc = disk.is_cd_drive and self._view.get_storage(disk.needed_storage).is_local
+        return is_local_disc and not self._view.find_volume(node, disk.file)
 
     def _note_drawbacks(self, rescue: Rescue, drawbacks: Iterable[Obstacle]) -> None:
         for obstacle in drawbacks:

@@ -29,6 +29,7 @@ class Rescue:
     C(remarks): why it stays, or what else the user has to know. C(is_hopeless): nothing of it has survived.
     C(may_pass): a later run may get past what keeps it down. C(failure): why it is not back, although this run has tried.
     C(backup_slots): where the backup has the data of each slot. C(edits): settings that cannot be taken along.
+    C(reverted): pending settings that cannot. C(has_arrived): this run has moved or restored it.
     """
 
     guest: Guest
@@ -44,6 +45,8 @@ class Rescue:
     job: Job | None = None
     backup_slots: Mapping[str, str] = field(default_factory=dict)
     edits: dict[str, str | None] = field(default_factory=dict)
+    reverted: list[str] = field(default_factory=list)
+    has_arrived: bool = False
     space: Mapping[str, tuple[int, int]] = field(default_factory=dict)
 
     def fail(self, error: ProxmoxError) -> None:
@@ -71,9 +74,12 @@ class Rescue:
         return "with " + " and ".join(f"{listed(names)} from {copy}" for copy, names in slots.items())
 
     def __str__(self) -> str:
-        if self.failure:
+        if self.failure and not self.has_arrived:
             return f"{self.guest.title} is not back: {self.failure}"
-        if self.action == STAY:
+        if self.failure:
+            # the next run finds it on its own disks, and cannot tell any more what they are
+            outcome = f"is not back: {self.failure}. It is on {self.node} now, {self._describe_sources()}"
+        elif self.action == STAY:
             outcome = f"stays down on {self.node}"
         elif self.action == LEAVE_TO_HA:
             outcome = "is left to HA"

@@ -7,14 +7,17 @@
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.control import power
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import wait
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Consumer
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.sources import node as node_sources
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import signs_of_life
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import holds
-from pvestandin import maintenance
+from pvestandin import configs, maintenance
+from pvestandin.storage import records
 
 from .lost_node import HOUR, fixture_site  # noqa: F401
 from .test_node_recover import with_four_guests
@@ -215,3 +218,38 @@ def test_error_from_before_the_pause_of_a_job_fails_no_health_check(site):
     for reading in node_sources.replication(probe):
         examination.judge(reading, "pve1")
     assert [problem.id for problem in examination.problems] == ["replication/102-0"]
+
+
+@pytest.mark.parametrize(
+    ("slot", "value", "is_dropped"),
+    [
+        ("efidisk0", "tank:vm-101-disk-7,size=4M", True),
+        ("ide2", "local:iso/tools.iso,media=cdrom", True),
+        ("ide2", "none,media=cdrom", False),
+    ],
+)
+def test_pending_drive_that_the_new_node_lacks_is_dropped(site, slot, value, is_dropped):
+    site.add_vm(101, "db", "nas")
+    file = "nodes/pve3/qemu-server/101.conf"
+    site.write(file, f"{site.read(file)}\n[PENDING]\ncores: 2\n{slot}: {value}\n")
+    site.kill("pve3")
+    assert (f"Its pending {slot} is dropped" in site.preview()[101]["text"]) is is_dropped
+    assert site.recover().get("msg") is None and site.runs(101)
+    assert (slot not in site.config(101)) is is_dropped and site.config(101)["cores"] == 2
+
+
+def test_guest_that_does_not_start_is_still_told_where_its_data_is_from(site, monkeypatch):
+    def refuse(_api, _guest):
+        raise ProxmoxError("got timeout")
+
+    with_four_guests(site)
+    monkeypatch.setattr(power, "start", refuse)
+    texts = {guest["vmid"]: guest["text"] for guest in site.recover()["guests"]}
+    assert f"is not back: got timeout. It is on {site.node_of(102)} now, from the replica of" in texts[102]
+
+
+def test_vm_without_its_disks_has_no_process_for_a_backup(site):
+    site.add_vm(101, "db", "tank", start=False, node="pve1")
+    configs.set_lock("qemu", "pve1", "101", "backup")
+    records.drop("tank:vm-101-disk-0", "pve1")
+    assert site.call("GET", f"{site.path(101)}/status/current")["status"] == "stopped"
