@@ -11,6 +11,7 @@ minor_changes:
   - One interface of ``node_network``, ``pve_network_interfaces`` or ``pbs_server_interfaces`` can be removed with the state ``absent``.
   - The health check ``corosync-timeout`` warns if a large cluster needs a lower ``token_coefficient``.
 bugfixes:
+  - The validation no longer crashes on an invalid item of ``pve_ha_guests``, or on a ``vlan_raw_device`` that is no text.
   - >-
     The examples no longer migrate over corosync's preferred link, put Ceph on it, or use plain LDAP. If you have copied one,
     follow the new warnings.

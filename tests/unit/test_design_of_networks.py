@@ -200,3 +200,12 @@ REMOVALS = {
 def test_an_absent_interface(validate, variables, problem):
     errors = validate(nodes=1, **variables).errors
     assert [problem and problem in text for text in errors] == ([True] if problem else [])
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [{"pve_ha_guests": ["vm:110", 7]}, HA | interfaces(has("vlan7", MAIN, vlan_raw_device=["eno1"]))],
+    ids=["an HA guest", "a device"],
+)
+def test_a_value_of_the_wrong_type_is_an_error_and_no_crash(validate, variables):
+    assert validate(**variables).errors

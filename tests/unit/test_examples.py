@@ -148,7 +148,7 @@ def test_the_example_inventory_without_its_comment_signs(whole: Path):
     assert (verdict.errors, verdict.warnings) == ([], [])
 
 
-@pytest.mark.parametrize("disks, variables", [("", 2), ("pve_storage_local", 5), ("pve_ceph", 8)])
+@pytest.mark.parametrize("disks, variables", [("", 2), ("pve_storage_local", 6), ("pve_ceph", 9)])
 def test_the_first_inventory_of_new_machines(disks: str, variables: int, tmp_path: Path):
     """As playbooks/new.yml writes it, and with what it proposes."""
     used = ("pve_network_interfaces", "pve_cluster_links", disks) if disks else ()
@@ -163,6 +163,21 @@ def test_the_first_inventory_of_new_machines(disks: str, variables: int, tmp_pat
     verdict = judge(tmp_path)
     assert (verdict.errors, verdict.warnings) == ([], [])
     assert verdict.checked == {"hosts": 3, "variables": variables}
+
+
+@pytest.mark.parametrize("networks", [2, 3])
+def test_the_first_inventory_keeps_ceph_and_migrations_away_from_corosync(networks: int, tmp_path: Path):
+    machines = [new_inventory.Machine(f"10.99.0.1{one}", racks.facts(one)) for one in (1, 2, 3)]
+    for number, machine in enumerate(machines if networks == 3 else ()):
+        second = machine.facts["addresses"][1]
+        machine.facts["addresses"].append(second | {"interface": "eno3", "address": f"10.98.0.1{number}"})
+    for name, text in new_inventory.files(machines).items():
+        lines = text.splitlines()
+        blocks = [block for block in _blocks(text) if re.search("pve_ceph|pve_cluster", lines[block.start])]
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text(_uncommented(text, {number for block in blocks for number in block}))
+    verdict = judge(tmp_path, {"pve_ha_guests": [{"sid": "vm:110"}]})
+    assert (verdict.errors, verdict.warnings) == ([], [])
 
 
 @pytest.mark.parametrize("example", EXAMPLES)
@@ -195,7 +210,8 @@ def test_an_inventory_of_the_documentation(text: str, tmp_path: Path):
         "pve_install_ssh_keys": ["ssh-ed25519 AAAA admin"],
         "vault_bmc_password": "correct-horse-battery",
     }
-    assert judge(tmp_path / "hosts.yml", rest).errors == []
+    verdict = judge(tmp_path / "hosts.yml", rest)
+    assert (verdict.errors, [one for one in verdict.findings if one.design]) == ([], [])
 
 
 def test_a_certificate_beside_the_variables_of_its_host(tmp_path: Path, play: Play):

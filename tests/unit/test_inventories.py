@@ -88,6 +88,7 @@ def test_the_inventory_of_the_rack(play: Play, tmp_path: Path):
     (tmp_path / "group_vars").symlink_to(ROOT / "inventories" / "rack" / "group_vars")
     run = play(hosts, playbook="validate.yml")
     assert (run.code, "ERROR" in run.output) == (0, False), run.output
+    assert "pve_validate_known" not in run.output
     judged = {"backup", "ceph", "guests", "ha", "pbs", "pve"}
     assert judged == set(yaml.safe_load(hosts.read_text())["all"]["children"]), "without it there is less to judge"
 

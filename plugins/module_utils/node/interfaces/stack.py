@@ -108,7 +108,7 @@ def below(name: str, by_name: Mapping[str, Outline]) -> list[str]:
     found = [name]
     for current in found:
         one = by_name.get(current, {})
-        bridge = [one["ovs_bridge"]] if one.get("type") == "OVSIntPort" and one.get("ovs_bridge") else []
+        bridge = [str(one["ovs_bridge"])] if one.get("type") == "OVSIntPort" and one.get("ovs_bridge") else []
         if one.get("type") == "OVSIntPort" and not bridge:
             bridge = [other for other, owner in by_name.items() if current in owner["ports"]]
         found += [port for port in dict.fromkeys([*_lower(current, by_name), *bridge]) if port not in found]

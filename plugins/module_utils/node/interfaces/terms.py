@@ -95,7 +95,7 @@ def parent_of(interface: Mapping[str, Any]) -> str | None:
     if kind != "vlan":
         return None
     dotted = re.fullmatch(r"(\S+)\.\d+", name)
-    return dotted.group(1) if dotted else interface.get("vlan_raw_device") or None
+    return dotted.group(1) if dotted else str(interface.get("vlan_raw_device") or "") or None
 
 
 def vlan_id(interface: Mapping[str, Any]) -> Any:

@@ -34,7 +34,8 @@ def _lists(inventory: Inventory) -> Iterator[tuple[Host, str, dict[str, Mapping[
     for host in inventory.all():
         for variable in (INTERFACES, "pbs_server_interfaces"):
             if variable not in host.broken:
-                yield host, variable, {str(item.get("name")): item for _place, item in host.items(variable)}
+                named = [item for _place, item in host.items(variable) if item.get("name")]
+                yield host, variable, {str(item["name"]): item for item in named}
 
 
 def in_one_subnet(inventory: Inventory) -> Iterator[Finding]:

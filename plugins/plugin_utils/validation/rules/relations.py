@@ -57,7 +57,8 @@ def _cautions(state: DeclaredState, host: Host, *, of_server: bool) -> Iterator[
 
 
 def _power_states(host: Host, guests: Mapping[str, Item]) -> Iterator[Finding]:
-    for _vmid, resource in ha_states.list_contradictions(host.get("pve_ha_guests") or (), guests.values()):
+    resources = [resource for _place, resource in host.items("pve_ha_guests")]
+    for _vmid, resource in ha_states.list_contradictions(resources, guests.values()):
         problem = f"{resource['state']} contradicts running of the guest, which therefore has no effect"
         yield Finding(f"pve_ha_guests[{resource['sid']}].state", problem, "Remove one of them", warning=True)
 
