@@ -164,6 +164,10 @@ def partitions(world, second):
         world.tree.partition(disks.base(world), number, f"8:{number}", content)
 
 
+def reformatted(world):
+    world.copy_label(world.disk("sda", disks.ext4(), size=LARGE), label(UUID, number=0, fsid=OTHER))
+
+
 def test_a_database_device_with_only_old_partitions_is_wiped(world):
     partitions(world, label(SECOND_OSD, number=1, fsid=OTHER, role="bluefs db")), world.disk("sdb")
     assert preflight(world, AS_DATABASE | CONSENT) == []
@@ -177,9 +181,10 @@ def test_a_database_device_with_only_old_partitions_is_wiped(world):
         lambda world: partitions(world, disks.ext4()),
         lambda world: partitions(world, b"data without a signature"),
         lambda world: partitions(world, volumes("data", {"home": []})),
-        lambda world: world.disk("sda", disks.ext4(), size=LARGE),
+        lambda world: world.disk("sda", volumes(None), size=LARGE),
+        reformatted,
     ],
-    ids=["volume", "file system", "unknown partition", "volume on a partition", "no Ceph"],
+    ids=["volume", "file system", "unknown partition", "volume on a partition", "no Ceph", "reformatted"],
 )
 def test_a_database_device_with_other_data_is_never_wiped(world, prepare):
     prepare(world), world.disk("sdb")
