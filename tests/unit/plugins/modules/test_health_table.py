@@ -46,6 +46,8 @@ def test_rows_have_a_consumer_reasons_and_causes_without_a_cycle():
 def test_the_watch_sends_a_fault_once_and_then_its_end(rack, name):
     words, plant = FAULTS[name]
     plant(rack)
+    if name == "low-memory/pve2":
+        assert rack.titles(rounds=9) == []
     (begun,) = rack.titles()
     assert words in begun and "more)" not in begun
     assert f"\n{name}: {row_of(name).advice}" in rack.sent[0]["text"]
