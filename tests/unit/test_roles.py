@@ -58,5 +58,7 @@ def test_phase_that_lists_its_variables_leaves_none_out(phase):
 
 def test_no_description_repeats_its_words():
     repeated = re.compile(r"(?<!\S)((?:\S+ ){3,20}?)\1")
-    texts = {file.parts[-3]: " ".join(file.read_text().split()) + " " for file in ROLES.glob("*/meta/argument_specs.yml")}
+    texts = {
+        file.parts[-3]: " ".join(file.read_text().split()) + " " for file in ROLES.glob("*/meta/argument_specs.yml")
+    }
     assert [(role, words) for role, text in texts.items() for words in repeated.findall(text)] == []

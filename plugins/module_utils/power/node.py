@@ -93,7 +93,9 @@ class Node:
         self._require_stopped()
         # no refusal, because the power may be about to fail
         if networking.is_missing_at_boot(self.machine):
-            self.module.warn(f"{self.machine.hostname}: {networking.PROBLEM}. Enable it on the console after the start.")
+            self.module.warn(
+                f"{self.machine.hostname}: {networking.PROBLEM}. Enable it on the console after the start."
+            )
         if self._change("turn off", self.machine.hostname):
             self.machine.cli.run(_POWER_OFF)
 
