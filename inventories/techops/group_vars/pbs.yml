@@ -1,5 +1,7 @@
 ---
 pbs_server_interfaces:
+  # The installer has put the address here
+  - {name: ens1f0, type: eth}
   - name: bond0
     slaves: [ens1f0, ens1f1]
     bond_mode: 802.3ad
