@@ -16,9 +16,8 @@ from typing import TYPE_CHECKING, Any
 
 from ..core.effects import Change
 from ..node.commands import Command
-from ..node.configuration import HEADER, Refresh, Setting
+from ..node.configuration import DAEMON_RELOAD, HEADER, Refresh, Setting
 from ..node.files import write
-from ..node.kernel_settings import DAEMON_RELOAD
 from ..node.machine import Machine
 from .options import WATCH_CONFIG
 from .sending import TEMPLATE

@@ -25,9 +25,8 @@ from ..lease.lock import held
 from ..node import keepalived
 from ..node.certificates import fingerprint, presented_fingerprint, served_file
 from ..node.commands import Command
-from ..node.configuration import Configuration, Refresh, Setting, Symlink
+from ..node.configuration import DAEMON_RELOAD, Configuration, Refresh, Setting, Symlink
 from ..node.files import write
-from ..node.kernel_settings import DAEMON_RELOAD
 from ..node.machine import Machine, require_root
 from ..node.packages import ensure
 from ..node.pem import read_pair

@@ -59,6 +59,9 @@ class Refresh:
     command: Command
 
 
+DAEMON_RELOAD = Refresh("daemon-reload", Command(("systemctl", "daemon-reload")))
+
+
 @dataclass(frozen=True)
 class Symlink:
     """A symbolic link in place of a file's text."""

@@ -16,8 +16,7 @@ from ..core.changes import refuse
 from ..core.errors import InputError
 from ..core.findings import Invalid
 from . import keepalived, locales, service_check
-from .configuration import Configuration, Context, Setting
-from .kernel_settings import DAEMON_RELOAD
+from .configuration import DAEMON_RELOAD, Configuration, Context, Setting
 from .machine import Machine, require_root
 from .packages import ensure
 from .time_zones import time_zone

@@ -12,8 +12,7 @@ from ipaddress import ip_address
 
 from ..core.wait import Deadline
 from .commands import Command
-from .configuration import Refresh, Setting
-from .kernel_settings import DAEMON_RELOAD
+from .configuration import DAEMON_RELOAD, Refresh, Setting
 from .machine import Machine
 
 CONF = "/etc/keepalived/keepalived.conf"

@@ -15,7 +15,7 @@ from ..core.errors import InputError, ProxmoxError
 from ..core.parsers import read_bytes
 from .boot import GRUB_CONFIG, KernelParameters, boot_loader, changed_since_boot, running_parameters
 from .commands import Command
-from .configuration import HEADER, Context, Refresh, RuntimeChange, Setting, Symlink
+from .configuration import DAEMON_RELOAD, HEADER, Context, Refresh, RuntimeChange, Setting, Symlink
 from .machine import Machine
 
 MODULES = "/etc/modules-load.d/baremetal-proxmox.conf"
@@ -28,7 +28,6 @@ SWAP = "/etc/systemd/system/swap.target"
 
 MODPROBE_LOAD = Command(("modprobe", "--"), ("module",))
 SWAPOFF = Command(("swapoff", "--all"))
-DAEMON_RELOAD = Refresh("daemon-reload", Command(("systemctl", "daemon-reload")))
 # pve-docs, qm-pci-passthrough.adoc; proxmox-boot-tool has a hook that copies the result
 INITRAMFS = Refresh("initramfs", Command(("update-initramfs", "-u", "-k", "all")))
 

@@ -60,7 +60,7 @@ def _unused(module: str, arguments: Mapping[str, Any]) -> list[str]:
     of_cluster = "ha" in names or any(not name.startswith("pbs_") for name in batch.runners(names))
     return [
         *(() if of_cluster else ("module_utils.resources.relations.cluster_state",)),
-        *(() if removes_osds else ("module_utils.ceph.osd.neighbors",)),
+        *(() if removes_osds else ("module_utils.ceph.osd.removal", "module_utils.ceph.osd.neighbors")),
         *(() if excludes else ("module_utils.resources.exclusion",)),
         *(() if takes_back else ("module_utils.disks.take_back", "module_utils.ceph.osd.take_back")),
         "module_utils.ceph.osd.apply",

@@ -27,7 +27,6 @@ from .disk_safety import DiskSafety
 from .disks import Disk, Disks
 from .gathering import gathered
 from .options import OsdEntry
-from .removal import Removal
 from .steps import Configure, Create, OsdPlan, OsdStep
 
 if TYPE_CHECKING:
@@ -115,6 +114,9 @@ class OsdRun:
     def _plan(self, entries: list[OsdEntry]) -> list[OsdStep]:
         plan: OsdPlan
         if self.params["state"] == "absent":
+            # a comparison is only sent with it for this state (shipping/subjects.py)
+            from .removal import Removal
+
             plan = removal = Removal(self.safety, self.node, self.params["force"], cleanup=self.params["cleanup"])
             removal.plan(entries, self.params["osds"])
             if self.ceph and not plan.problems:
