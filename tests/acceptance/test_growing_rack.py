@@ -109,7 +109,9 @@ def test_a_disk_of_an_old_cluster_is_only_wiped_with_its_fsid(ceph: Ceph, tmp_pa
     spare, own = disks[NODE][2], ceph.json("osd", "dump")["fsid"]
     ceph.run(NODE, OLD_OSD)
     before, known = ceph.run(NODE, HASH), {row["uuid"] for row in osds(ceph)}
-    ceph.site.play(*arguments(), playbook="preflight.yml").assert_refused("wipe_fsids", OLD_CLUSTER)
+    refused = ceph.site.play(*arguments(), playbook="preflight.yml")
+    refused.assert_refused("1 problems", role="pve_preflight")
+    assert f"FAIL     {NODE}: osd_device_empty" in refused.output and f"wipe_fsids: [{OLD_CLUSTER}]" in refused.output
     entry = {"device": spare, "wipe": True, "wipe_fsids": [OLD_CLUSTER, own]}
     assert ceph.site.module(NODE, "ceph_osd", config=[entry], allow_wipe=True)["failed"]
     assert ceph.run(NODE, HASH) == before

@@ -4,6 +4,8 @@ import re
 
 import pytest
 import test_design_warnings
+import yaml
+from validate_in_process import judge
 
 validate = test_design_warnings.validate
 
@@ -94,6 +96,7 @@ COROSYNC = {
         interfaces(has("eno1", MAIN), has("eno2.20", SECOND), has("eno2.30", THIRD)) | links(SECOND, THIRD),
         [UPLINK],
     ),
+    "a second NIC beside an unlisted one": (interfaces(has("eno2", SECOND)), [MIGRATION]),
     "one network": (ceph("192.0.2.0/24"), ["corosync-one-nic"]),
     "one NIC with VLANs": (
         interfaces(AWARE | {"bridge_ports": ["enp{{ n }}s0"]}, has("vmbr0.10", MAIN), has("vmbr0.20", SECOND))
@@ -139,6 +142,17 @@ def test_a_node_with_another_mtu(validate, own):
     (text,) = validate(interfaces(has("eno9", MAIN), *own), **usual).warnings
     assert text.startswith("oak3: ")
     assert "MTU 1500 in 198.51.100.0/24, but 9000 on oak1, oak2" in text
+
+
+def test_a_backup_server_with_another_mtu_than_the_declared_one(tmp_path):
+    node = {"pve_cluster_name": "oak", "pve_networks": {"all": {"cidr": "192.0.2.0/24", "mtu": 9000}}}
+    node |= interfaces(has("eno1", MAIN, mtu=9000))
+    nodes = {f"oak{one}": {"ansible_host": f"192.0.2.{one}", "n": one} for one in (1, 2, 3)}
+    server = {"ansible_host": "192.0.2.9", "n": 9, "pbs_server_interfaces": [has("eno1", MAIN)]}
+    groups = {"pve": {"hosts": nodes, "vars": node}, "pbs": {"hosts": {"pbs1": server}}}
+    (tmp_path / "hosts.yml").write_text(yaml.safe_dump(groups))
+    (text,) = judge(tmp_path / "hosts.yml").warnings
+    assert text.startswith("pbs1: pbs_server_interfaces[eno1].mtu: MTU 1500 in 192.0.2.0/24, but 9000 on oak1")
 
 
 def test_each_layer_that_lacks_the_mtu_is_named(validate):

@@ -125,6 +125,7 @@ def _reworded(message: object, modules: Collection[str]) -> object:
             text = text.replace(_REMOVAL, f"set {LISTS[module]}_remove:")
     if "backup_server.datasets" in modules:
         text = text.replace(LISTS["node_datasets"], "pbs_server_datasets")
+        text = text.replace("pve_storage_local", "pbs_server_disks")
     if _REMOVAL in text:
         text = _with_removals(text, modules)
     return text

@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import Any
 
 from ...module_utils.ceph.osd.disk_safety import by_hand, giving_up, list_uses, only_ceph, possible_leftovers
-from ...module_utils.ceph.osd.disks import GROUP
+from ...module_utils.ceph.osd.disks import GROUP, VOLUME
 from ...module_utils.ceph.osd.options import read_fsids
 from ...module_utils.ceph.osd.take_back import NEVER_WIPES
 from ...module_utils.core.findings import Finding
@@ -162,6 +162,13 @@ def _clusters(disk: dict[str, Any]) -> set[str]:
     return {(entry.get("cluster_fsid") or "").lower() for entry in labels}
 
 
+def _untagged_osds(disk: dict[str, Any]) -> set[str]:
+    """The UUIDs in the names of data volumes that have no tags. The facts do not tell what is inside."""
+    names = [VOLUME.fullmatch(name) for entry in disk["contents"] for name in entry.get("logical_volumes") or ()]
+    tagged = {(entry.get("osd_fsid") or "").lower() for entry in disk["contents"]}
+    return {name[2] for name in names if name and name[1] == "block"} - tagged
+
+
 def _other_clusters(machine: Machine, disk: dict[str, Any]) -> list[str]:
     return sorted(_clusters(disk) - {"", machine.ceph_fsid})
 
@@ -212,6 +219,9 @@ def _not_wiped(machine: Machine, osd: dict[str, Any], name: str, disk: dict[str,
     if _prohibitions(machine, disk) or set(_other_clusters(machine, disk)) - set(read_fsids(osd.get("wipe_fsids"))):
         finding = _used(machine, name, disk, _advice(machine, disk, can_wipe=True))
         yield replace(finding, warning=bool(machine.declared.get("hooks")))
+    elif _untagged_osds(disk):
+        advice = f"If its volume holds an OSD of an unknown cluster, it is not wiped. {by_hand(disk['device'])}"
+        yield replace(_used(machine, name, disk, advice), warning=True)
 
 
 def may_wipe(machine: Machine, osd: dict[str, Any]) -> bool:
@@ -273,6 +283,7 @@ def _interrupted(machine: Machine, disk: dict[str, Any], key: str) -> bool:
         return True
     # On a new machine, only an OSD that the cluster knows is its own. An empty volume group of Ceph can take DBs and WALs.
     uuids = {entry["osd_fsid"].lower() for entry in contents if entry.get("osd_fsid")}
+    uuids |= _untagged_osds(disk)
     if uuids:
         return machine.ceph_osds is None or bool(uuids & machine.ceph_osds.keys())
     if any(entry.get("logical_volumes") for entry in contents):

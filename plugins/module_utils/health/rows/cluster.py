@@ -222,7 +222,8 @@ def qdevice(reading: Corosync, context: Context) -> Faults:
     "corosync-timeout",
     MembershipTime,
     title="Corosync needs more than {limit} seconds to go on without a failed node, as in a large cluster from before 9.2",
-    advice="Set 'token_coefficient: 125' or less in the totem section of /etc/pve/corosync.conf, and increase config_version",
+    advice="Set 'token_coefficient: 125' or less in the totem section of /etc/pve/corosync.conf, and increase config_version."
+    " Before corosync 3.1.10-pve1, then restart it on one node after another",
     severity=Severity.WARNING,
     limit=30,
     rounds=SELDOM,

@@ -73,6 +73,9 @@ class Wiring:
     def has_one_nic(self) -> bool:
         """Whether nothing in the inventory suggests another way out of this host."""
         uplinks = {uplink for name in self._outlines for uplink in stack.uplinks(name, self._outlines)}
+        uses_dhcp = any("dhcp" in (one.get("method"), one.get("method6")) for one in addresses.interfaces(self.host))
+        if not self.main.uplinks and not uses_dhcp:
+            uplinks.add("the unlisted NIC of the main address")
         if len(uplinks) > 1 or any(map(self.is_bond, uplinks)):
             return False
         return all(way.shared_with(self.main) for way in (*self.links.values(), *self.ceph, self.migration))

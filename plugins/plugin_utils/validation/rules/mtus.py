@@ -42,15 +42,17 @@ def in_one_subnet(inventory: Inventory) -> Iterator[Finding]:
     """With an MTU in pve_networks, a node that differs is an error of its own."""
     subnets: dict[Any, list[Member]] = {}
     for host, variable, by_name in _lists(inventory):
-        declared = [one.net for one in host.networks.values() if one.mtu is not None]
+        declared = [one for one in host.networks.values() if one.mtu is not None]
         for name, item in by_name.items():
             size = mtu.effective(item, by_name)
             if size is None or terms.isolated(item, by_name):
                 continue
             for net in map(network, terms.name_list(item.get("addresses"))):
-                if net is not None and not net.ip.is_link_local() and not any(net.ip in one for one in declared):
+                if net is not None and not net.ip.is_link_local():
                     place = Place(host.name, f"{variable}[{name}].mtu")
-                    subnets.setdefault(net.cidr, []).append(Member(place, size))
+                    wanted = [one.mtu for one in declared if net.ip in one.net]
+                    if variable != INTERFACES or all(one == size for one in wanted):
+                        subnets.setdefault(net.cidr, []).append(Member(place, size))
     said: set[Place] = set()
     for subnet, members in subnets.items():
         counts = Counter(member.size for member in members)

@@ -103,9 +103,8 @@ def retention_of_copies(inventory: Inventory) -> Iterator[Finding]:
         # the source of a pull job need not be in the inventory
         for job in server.entries("sync_jobs"):
             if job.get("sync_direction") != "push" and job.get("store") and not read_switch(job.get("remove_vanished")):
-                yield from _check_growth(
-                    inventory, server.name, str(job.get("id")), server, job["store"], job.get("ns") or ""
-                )
+                store, namespace = str(job["store"]), str(job.get("ns") or "")
+                yield from _check_growth(inventory, server.name, str(job.get("id")), server, store, namespace)
         for copy in sync_copies.copies(server, servers.values()):
             keeper = servers[copy.keeper]
             if copy.removes:

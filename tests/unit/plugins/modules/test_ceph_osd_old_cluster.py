@@ -35,8 +35,8 @@ ZAP = "ceph-bluestore-tool zap-device --yes-i-really-really-mean-it --dev"
 LARGE = 4 << 30
 
 
-def preflight(world, *config, allow_wipe=True, **declared):
-    """The failures of a new node with the disks of C(world)."""
+def preflight(world, *config, allow_wipe=True, kind="failures", **declared):
+    """The failures or warnings of a new node with the disks of C(world)."""
     found = Disks(world.tree.machine, world.tree.devices)
     found.read()
     rack = racks.Rack()
@@ -44,7 +44,7 @@ def preflight(world, *config, allow_wipe=True, **declared):
     rack.ceph_osds = {row["uuid"]: "pve3" for row in world.osds.values()}
     rack.facts["pve3"]["disks"] = [disk.facts for disk in found.all.values()]
     rack.declared["pve3"] |= {"ceph_osds": list(config), "ceph_allow_wipe": allow_wipe, **declared}
-    return [str(one) for one in rack.verdict().failures if "osd_device_empty" in str(one)]
+    return [str(one) for one in getattr(rack.verdict(), kind) if "osd_device_empty" in str(one)]
 
 
 def assert_refused(world, entry, words, allow_wipe=True):
@@ -204,6 +204,15 @@ def test_an_empty_physical_volume_is_no_leftover_on_a_new_node(world):
     world.disk("sda", volumes(None))
     assert_refused(world, AS_DATA, "wipe: true")
     assert preflight(world, {**AS_DATA, "wipe": True}) == []
+
+
+def test_an_old_osd_without_tags_is_named_before_the_join(world):
+    world.disk("sda", volumes(GROUP, {f"osd-block-{UUID}": []}), size=LARGE)
+    world.lvm["pvs"] = [{"pv_name": "/dev/sda", "vg_name": GROUP, "vg_free": "0"}]
+    assert_refused(world, AS_DATA, "is not empty")
+    assert preflight(world, {**AS_DATA, "wipe": True}) == []
+    (warning,) = preflight(world, {**AS_DATA, "wipe": True}, kind="warnings")
+    assert "ceph-volume lvm zap --destroy /dev/sda" in warning
 
 
 def test_a_hook_may_still_clear_the_disk(world, tmp_path):

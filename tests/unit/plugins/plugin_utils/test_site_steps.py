@@ -220,8 +220,9 @@ def test_the_datasets_of_a_server_may_lie_in_its_new_pool():
     given.check_mode = True
     (options,) = arguments(given, "backup_server.datasets")
     assert (options["config"][0]["name"], options["new_pools"]) == ("tank/store", ["tank"])
-    answer = hints.with_variables("node_datasets", options, {"msg": "config[tank/store]: no"}, "backup_server.datasets")
-    assert answer["msg"] == "pbs_server_datasets[tank/store]: no"
+    refusal = "config[tank/store]: declare it in pve_storage_local"
+    answer = hints.with_variables("node_datasets", options, {"msg": refusal}, "backup_server.datasets")
+    assert answer["msg"] == "pbs_server_datasets[tank/store]: declare it in pbs_server_disks"
 
 
 @pytest.mark.parametrize(
