@@ -15,3 +15,6 @@ bugfixes:
     ``recover.yml`` drops a pending disk or ISO image that the guest's new node does not have. The guest did not start with it.
   - >-
     If a recovered guest fails to start, ``recover.yml`` still says which copy it has, and what could not be saved.
+  - >-
+    Migrations and drains warn if a replicated guest goes to a full storage, or if those of its disks that have no replica there
+    may not fit.

@@ -73,6 +73,7 @@ class Departures:
             self.steps.append(GuestChange(guest, "migrate", migration.target, migration.move))
             self.findings += migration.list_doubts()
             self._free[migration.target] -= _need(guest)
+            migration.take_space()
         elif rule == INTERRUPT:
             self.steps.append(GuestChange(guest, "stop"))
             for migration in tried:
@@ -114,6 +115,7 @@ class Departures:
                 problem = f"the HA manager {'would' if certain else 'may'} choose {migration.target}, but {one.problem}"
                 self.findings.append(replace(one, problem=problem, hint=_CONFINE, warning=one.warning or not certain))
         self.findings += suitable[0].check_replication()
+        suitable[0].take_space()
         if suitable[0].target in self._free:
             self._free[suitable[0].target] -= _need(guest)
         self.steps.append(GuestChange(guest, "migrate", choice.nodes[0] if len(choice.nodes) == 1 else None))

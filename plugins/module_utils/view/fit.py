@@ -114,7 +114,10 @@ def _check_space(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacl
         place, hint = f"on the storage {name} of {node}", "Free some space, or map the storage to another one"
         if least > most_left:
             yield Obstacle(f"it needs {units.size(least)} {place}, which has {units.size(most_left)} left", hint)
-        elif most > least_left:
+        elif not (most or storage.free):
+            # it has a replica there, but could not write to it
+            yield Obstacle(f"there is no space left {place}", "Free some space", is_certain=False)
+        elif most and most > least_left:
             text = f"it needs up to {units.size(most)} {place}, which has {units.size(least_left)} left"
             if least_left < most_left:
                 text += " if the guests before it take all that they may"

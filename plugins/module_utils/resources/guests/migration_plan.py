@@ -100,13 +100,17 @@ class Migration:
 
     @cached_property
     def _needs(self) -> Needs:
-        storages, space = set(), Counter[str]()
+        storages, space, vmid = set(), Counter[str](), self.guest.vmid
+        # a job may not have run yet, and a disk may be exempt from it
+        has_job = self.target in self.view.list_job_targets(vmid)
+        replicas = self.view.find_replica_volumes(self.target, vmid) if has_job else []
         for disk in self.config.disks_with_unused.values():
             if disk.holds_data and disk.storage:
-                name = disk.storage if self.view.get_storage(disk.storage).is_shared else self.storage or disk.storage
+                is_shared = self.view.get_storage(disk.storage).is_shared
+                name = disk.storage if is_shared else self.storage or disk.storage
                 storages.add(name)
-                if disk.storage in self.copied_storages and disk.size:
-                    space[name] += number_of_bytes(disk.size)
+                if disk.size and not is_shared:
+                    space[name] += 0 if disk.volume in replicas else number_of_bytes(disk.size)
         return replace(
             Needs.of_config(self.guest, self.config),
             storages=storages,

@@ -235,6 +235,24 @@ def test_thin_space_counts_over_the_whole_recovery(rack):
     assert rack.runs(103)
 
 
+@pytest.mark.parametrize("module", ["migrate", "drain"])
+def test_disks_without_a_replica_count_over_the_whole_run(rack, module):
+    for vmid in (101, 102):
+        rack.add_vm(vmid, f"vm{vmid}", "tank:8", "tank:2,replicate=0")
+        rack.replicate(f"{vmid}-0", "pve1")
+    leave_space(rack, "pve1", 3 * GIB)
+    result = rack.drain(check=True) if module == "drain" else rack.migrate(all_of="pve3", check=True)
+    (warning,) = (text for text in result["warnings"] if "on the storage" in text)
+    assert "guests[102]" in warning and "needs up to 2 GiB on the storage tank of pve1" in warning
+
+
+def test_drain_warns_of_a_replica_on_a_full_storage(rack):
+    rack.add_vm(101, "web", "tank")
+    rack.replicate("101-0", "pve1")
+    leave_space(rack, "pve1", 0)
+    assert "no space left on the storage tank of pve1" in str(rack.drain(check=True)["warnings"])
+
+
 def test_preview_names_the_snippets_that_no_survivor_has(rack):
     rack.put("pve3", "var/lib/vz/snippets/user.yml")
     rack.add_vm(101, "web", "nas", ide2="nas:cloudinit", cicustom="user=local:snippets/user.yml")
