@@ -27,8 +27,9 @@ COMMAND = "recover.yml -e pve_recover_node=pve3"
 
 @pytest.fixture(autouse=True)
 def _commands(site, monkeypatch):
-    def run(_command, verb, node):
-        maintenance.ask(verb, node)
+    def run(_command, **given):
+        if "verb" in given:
+            maintenance.ask(given["verb"], given["node"])
         return Output([], 0, "")
 
     monkeypatch.setattr(site.machine, "cli", SimpleNamespace(run=run))
