@@ -18,3 +18,6 @@ bugfixes:
   - >-
     Migrations and drains warn if a replicated guest goes to a full storage, or if those of its disks that have no replica there
     may not fit.
+  - >-
+    ``recover.yml`` with ``pve_recover_remove``, and ``node_remove``, no longer remove a node that has come back during the run.
+    The recovery removed it together with the guests that ran there.

@@ -228,7 +228,15 @@ class Removal:
 
     # -- the removal, which can be interrupted after each step
 
+    def require_offline(self) -> None:
+        """A node may boot at any moment, long after the checks."""
+        member = await_quorum(self.machine, 0).members.get(self.node)
+        if self.member and member and member.online:
+            hint = "To remove it all the same, move its guests, turn it off, and run again."
+            raise ProxmoxError(f"{self.node} has come back, so it stays a member.", hint=hint)
+
     def apply(self) -> None:
+        self.require_offline()
         # a new node of this name would inherit it
         Guests(self.view, self.node, {}).forget()
         with Record(self.machine).edit() as state:
@@ -244,6 +252,7 @@ class Removal:
         for edit in self.edits:
             edit.carry_out(self.api)
         if self.member:
+            self.require_offline()
             with expected_votes.kept(self.machine, (corosync_status(self.machine)[1] or {}).get("total")):
                 self.api.client.delete(f"/cluster/config/nodes/{self.node}")
         revoke_key(self.machine, self.node)

@@ -69,12 +69,19 @@ class NodeRemoval:
     def _list_remaining_guests(self) -> Iterator[Finding]:
         waiting = (STAY,) if self._ledger.is_preview else (STAY, LEAVE_TO_HA)
         rescues = [one for one in self._rescues if one.action in waiting and one.node in self._nodes]
-        if titles := [one.guest.title for one in rescues if not one.is_hopeless]:
+        titles = [one.guest.title for one in rescues if not one.is_hopeless]
+        # their node was back for a moment when the rescues were planned
+        planned = {one.guest.vmid for one in self._rescues}
+        guests = self._outage.guests.values()
+        titles += [guest.title for guest in guests if guest.node in self._nodes and guest.vmid not in planned]
+        if titles:
             yield Finding("remove", f"{listed(titles)} can still be recovered, and would be lost with the node")
 
     def run(self, stash: ConfigStash) -> None:
         ledger = self._ledger
         removals = [removal for removal in map(self._prepare, self._nodes) if removal.is_due]
+        for removal in removals:
+            removal.require_offline()
         findings = [*self._list_remaining_guests(), *(one for removal in removals for one in removal.dependents())]
         if ledger.is_preview:
             obstacles = (one for one in findings if not one.warning)

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import expected_votes
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import node_removal
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import node_removal, run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
@@ -216,6 +216,29 @@ def test_a_node_that_never_returns_is_removed(site):
     assert "name: notes" in kept.read_text() and not (site.pve / "nodes/pve3").exists()
     assert "pve3" not in "".join(map(site.read, ("corosync.conf", "storage.cfg", "replication.cfg", "ha/rules.cfg")))
     assert resource(site, 101).get("failback", 1) and site.record() == State()
+
+
+@pytest.mark.parametrize(
+    ("returns_at", "dies_at", "words"),
+    [
+        ((run.ConfigStash, "settle"), None, "pve3 has come back"),
+        ((node_removal.NodeRemoval, "run"), None, "pve3 has come back"),
+        ((run.ConfigStash, "settle"), (node_removal.NodeRemoval, "run"), "VM 104 notes can still be recovered"),
+    ],
+    ids=["before the rescues", "after them", "for a moment"],
+)
+def test_a_node_that_comes_back_during_the_run_is_not_removed(site, monkeypatch, returns_at, dies_at, words):
+    def switch_before(owner, name, *offline):
+        method = getattr(owner, name)
+        monkeypatch.setattr(owner, name, lambda *arguments: (site.set_offline(*offline), method(*arguments))[1])
+
+    site.add_vm(104, "notes", "tank")
+    site.kill("pve3")
+    switch_before(*returns_at)
+    if dies_at:
+        switch_before(*dies_at, "pve3")
+    assert words in site.recover(remove=["pve3"])["msg"]
+    assert site.node_of(104) == "pve3" and "pve3" in site.read("corosync.conf")
 
 
 def test_a_guest_with_a_copy_is_not_given_up(site):
