@@ -21,3 +21,6 @@ bugfixes:
   - >-
     ``recover.yml`` with ``pve_recover_remove``, and ``node_remove``, no longer remove a node that has come back during the run.
     The recovery removed it together with the guests that ran there.
+  - >-
+    Restores, drills and recoveries report it as a change if they start a guest, or resume its replication, after an interrupted
+    restore.

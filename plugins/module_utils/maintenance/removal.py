@@ -22,7 +22,7 @@ from ..ceph.connection import Ceph
 from ..ceph.daemon_states import addresses_of
 from ..ceph.sparing import Daemons
 from ..ceph.verdicts import inactive
-from ..cluster.membership import Membership, await_quorum, corosync_status
+from ..cluster.membership import Membership, await_quorum, corosync_status, read_membership
 from ..core import identifiers, wording
 from ..core.changes import judge
 from ..core.effects import Declared
@@ -230,7 +230,7 @@ class Removal:
 
     def require_offline(self) -> None:
         """A node may boot at any moment, long after the checks."""
-        member = await_quorum(self.machine, 0).members.get(self.node)
+        member = read_membership(self.machine).members.get(self.node)
         if self.member and member and member.online:
             hint = "To remove it all the same, move its guests, turn it off, and run again."
             raise ProxmoxError(f"{self.node} has come back, so it stays a member.", hint=hint)

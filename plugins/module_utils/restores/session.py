@@ -23,7 +23,7 @@ from ..resources.backups.catalog import reason
 from ..resources.backups.taking import PATIENCE
 from ..view.cluster import ClusterView
 from .journal import Entry
-from .restorer import COPY, STUB, UNFINISHED, WAITING, Restorer
+from .restorer import COPY, ORIGINAL, STUB, UNFINISHED, WAITING, Restorer
 
 SPARE_VMID = 9_000_000
 _ACTIONS = {
@@ -31,6 +31,8 @@ _ACTIONS = {
     STUB: "remove the interrupted restore of",
     UNFINISHED: "finish the interrupted restore of",
 }
+# The guest is as it was, and is started, unlocked or replicated again
+_UNDO = "undo the interrupted restore of"
 
 
 @dataclass
@@ -74,6 +76,8 @@ def _recover(module: Any, session: Session) -> None:
             if not (entry.mark or entry.restored):
                 if not module.check_mode:
                     restorer.give_up(entry)
+                if entry.paused:
+                    _note(session, entry, _UNDO)
                 continue
         own = entry.run == Run.current().id and entry.node != restorer.api.client.node
         if view.is_offline(entry.node) and not entry.restored:
@@ -103,6 +107,11 @@ def _recover(module: Any, session: Session) -> None:
                 f" of {entry.node}. They stay, because Proxmox does not tell them from older ones there."
             )
         if verdict in _ACTIONS:
-            action = _ACTIONS[verdict]
-            session.changes.append(wording.guest({"action": action, "vmid": entry.vmid}, action))
+            _note(session, entry, _ACTIONS[verdict])
+        elif entry.paused or (verdict == ORIGINAL and (entry.stopped or entry.replaced)):
+            _note(session, entry, _UNDO)
     session.present = {int(vmid): guest for vmid, guest in view.fresh().guests.items() if int(vmid) not in hidden}
+
+
+def _note(session: Session, entry: Entry, action: str) -> None:
+    session.changes.append(wording.guest({"action": action, "vmid": entry.vmid}, action))

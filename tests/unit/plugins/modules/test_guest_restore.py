@@ -362,6 +362,22 @@ def test_killed_with_its_task(site, options, skip):
     assert (sorted(site.guests()), site.volumes()) == ([110, 120], [DISK, ROOTFS]) and site.holds(110)
 
 
+def test_start_of_a_guest_that_a_killed_restore_has_stopped_is_a_change(site, monkeypatch):
+    def stop_and_die(restorer, entry):
+        stop(restorer, entry)
+        raise Killed
+
+    stop = Restorer.stop
+    site.saved(110)
+    site.call("POST", "/nodes/pve1/qemu/110/status/start")
+    monkeypatch.setattr(Restorer, "stop", stop_and_die)
+    with pytest.raises(Killed):
+        site.restore(110, **REPLACE)
+    predicted, result = site.restore(check=True), site.restore()
+    assert result["changes"] == predicted["changes"] == [{"action": "undo the interrupted restore of", "vmid": 110}]
+    assert (result["changed"], site.running()) == (True, [110])
+
+
 def test_guest_that_has_taken_the_place_of_a_killed_restore_stays(site):
     site.saved(110)
     site.lose(110)
