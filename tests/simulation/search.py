@@ -5,6 +5,7 @@ import json
 import re
 import time
 import traceback
+from collections.abc import Iterator
 
 import yaml
 
@@ -81,32 +82,43 @@ def search(options):
     return bool(seen)
 
 
-def _find_difference(record):
+def _list_differences(old: dict, new: dict, run: stories.Run) -> Iterator[str]:
+    if old["code"] != new["code"]:
+        yield f"{run.playbook}.yml exits with {new['code']}: {new['errors']}"
+        return
+    for name in sorted(old["state"].keys() | new["state"].keys()):
+        earlier, later = (collections.Counter(verdict["state"].get(name, ())) for verdict in (old, new))
+        if earlier != later:
+            subject = name if tuple(name.split(" ", 1)) in run.before.objects else f"new {name}"
+            added, removed = (" ".join(values) or "nothing" for values in (later - earlier, earlier - later))
+            yield f"{run.playbook}.yml leaves {subject} with {added} instead of {removed}"
+
+
+def _find_differences(record: dict) -> tuple[int, list[str]]:
     """Compare as far as the recorded release has kept the invariants, and has not met a fault."""
     end = min((violation[0] for violation in record["violations"]), default=len(record["events"]))
     story = stories.replay(record["layout"], record["events"][:end])
-    for old, new in zip(record["verdicts"], story.verdicts, strict=False):
+    for old, new, run in zip(record["verdicts"], story.verdicts, story.runs, strict=False):
         if old["code"] == new["code"] and old["state"] == new["state"]:
             continue
         # faults strike at a call, and releases make different calls
         if old["code"] != 0 or old["struck"] or new["struck"] or old["event"] != new["event"]:
-            return old["event"], None
-        names = [name for name in {**old["state"], **new["state"]} if old["state"].get(name) != new["state"].get(name)]
-        details = [f"{name}: {old['state'].get(name)} became {new['state'].get(name)}" for name in names]
-        return old["event"], f"{new['playbook']}.yml exits with {new['code']}: {new['errors'] or details}"
-    return end, None
+            return old["event"], []
+        return old["event"], list(_list_differences(old, new, run))
+    return end, []
 
 
 def compare(options):
     counts, has_failed = collections.Counter(), False
     for record in json.loads(options.compare.read_text()):
-        number, difference = _find_difference(record)
+        number, differences = _find_differences(record)
         counts["events agree"] += number
-        if difference and (reason := _explain(DIFFERENCES, difference)):
-            counts[f"stories differ: {reason}"] += 1
-        elif difference:
+        reasons = {difference: _explain(DIFFERENCES, difference) for difference in differences}
+        counts.update({f"stories differ: {reason}" for reason in reasons.values() if reason})
+        if unexplained := [difference for difference, reason in reasons.items() if not reason]:
             has_failed = True
-            print(f"Seed {record['seed']} differs at '{stories.describe(record['events'][number])}'.\n  {difference}")
+            print(f"Seed {record['seed']} differs at '{stories.describe(record['events'][number])}'.")
+            print("\n".join(f"  {difference}" for difference in unexplained))
     for text, number in counts.items():
         print(f"{number} {text}")
     return has_failed

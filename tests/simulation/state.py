@@ -30,6 +30,7 @@ _IGNORED_KEYS = ("digest", "next-run", "users", "source", "order")
 # Restores and drills make their copies from here on
 _SPARE_VMID = 9_000_000
 _RANDOM = ("smbios1", "vmgenid", "meta", "cipassword", "description")
+_MAC = re.compile(r"(?:[0-9A-F]{2}:){5}[0-9A-F]{2}")
 _IGNORED_FILES = ("lrm_status", "manager_status", ".members", "local")
 
 
@@ -117,13 +118,17 @@ class State:
         volumes = [volume for volume in self.volumes if (volume.place, volume.storage) == (node, storage)]
         return sum(volume.used for volume in volumes if vmids is None or volume.vmid in vmids)
 
-    def summarize(self):
-        """Return what two releases have to agree on, without what Proxmox draws at random."""
-        found = {"volumes": str([(one.place, re.sub(r"kept-[\d-]+", "", one.volid)) for one in self.volumes])}
-        for key, settings in self.objects.items():
-            pairs = sorted((name, str(value)) for name, value in settings.items() if name.split()[-1] not in _RANDOM)
-            found[" ".join(key)] = re.sub(r"(?:[0-9A-F]{2}:){5}[0-9A-F]{2}", "MAC", str(pairs))
-        return found
+    def summarize(self) -> dict[str, list[str]]:
+        """Return what two releases have to agree on, without what Proxmox draws at random. Guests include HA and volumes."""
+        found: dict[str, list[str]] = {}
+        for (word, name), settings in self.objects.items():
+            pairs = [f"{key}={value}" for key, value in settings.items() if key.split()[-1] not in _RANDOM]
+            subject, prefix = (f"guest {name.partition(':')[2]}", "HA:") if word == "ha" else (f"{word} {name}", "")
+            found.setdefault(subject, []).extend(prefix + _MAC.sub("MAC", pair) for pair in ["exists", *pairs])
+        for volume in self.volumes:
+            volid = re.sub(r"kept-[\d-]+", "", volume.volid)
+            found.setdefault(f"guest {volume.vmid}", []).append(f"{volume.place}:{volid}")
+        return {name: sorted(values) for name, values in found.items()}
 
     def list_stamps(self):
         """Return those of all copies."""
