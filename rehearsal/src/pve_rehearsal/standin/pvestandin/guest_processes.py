@@ -62,7 +62,7 @@ def _spawn(arguments: list[str], address: str | None) -> int:
             listener.bind(f"\0{address}")
             listener.listen()
             held.append(listener)
-        return programs.spawn(
+        pid = programs.spawn(
             [arguments[0], "-c", "read line", *arguments[1:]],
             executable="/bin/sh",
             stdin=source,
@@ -71,6 +71,11 @@ def _spawn(arguments: list[str], address: str | None) -> int:
             pass_fds=[one.fileno() for one in held],
             cwd="/",
         )
+    # The kernel lets the parent go on before the child has its arguments
+    deadline = time.monotonic() + 10
+    while "read line" not in Path(f"/proc/{pid}/cmdline").read_text().split("\0") and time.monotonic() < deadline:
+        time.sleep(0.005)
+    return pid
 
 
 def _kill(pid: int, vmid: str) -> None:

@@ -54,8 +54,8 @@ def said(findings):
 
 
 def test_old_guest_needs_its_confirmation():
-    assert f"{VOLUME} would be lost" in said(guards.check_old_guest(rebuild(), OLD, []))
-    assert said(guards.check_old_guest(rebuild(), OLD, ["100 web"])) == ""
+    assert f"{VOLUME} would be lost" in said(guards.check_old_guest(rebuild(), OLD, [], VIEW))
+    assert said(guards.check_old_guest(rebuild(), OLD, ["100 web"], VIEW)) == ""
 
 
 def test_new_guest_needs_a_source():
