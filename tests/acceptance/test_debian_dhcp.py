@@ -25,8 +25,8 @@ def fixture_site() -> Iterator[Site]:
 
 
 def address_after_reboot(site: Site, host: str, interface: str) -> tuple[str, bool]:
-    """And whether it is leased."""
-    shell(site, host, "test -e /usr/share/ifupdown2")
+    """And whether it is leased. A purge of ifupdown's remains would disable the service of ifupdown2."""
+    shell(site, host, "test -e /usr/share/ifupdown2; apt-get -qy purge '~c'")
     site.rack.reboot(host)
     (link,) = json.loads(site.run(host, ["ip", "-4", "-json", "address", "show", interface]))
     (address,) = link["addr_info"]
