@@ -4,8 +4,8 @@ bugfixes:
     ``restore.yml``: after a restore had failed, another host could repeat it in the same run. The guest's replication jobs then
     stayed disabled.
   - >-
-    The plan names a guest that a killed backup has left locked, or that cannot start because it is in the HA state ``error``.
-    The run refuses these changes before it makes those of other guests.
+    The plan names a guest that a killed backup has left locked, or that cannot start or get other HA settings
+    because it is in the HA state ``error``. The run refuses these changes before it makes those of other guests.
   - >-
     If a rebuild took over the lock of a killed run, the changes that the task had made before were missing from its result.
   - >-

@@ -60,8 +60,8 @@ def declared_holds(story, run):
         if not found or is_absent(item):
             continue
         for setting, actual in _list_contradictions(variable, item, found):
-            # docs/variables/pve_ha.md: "Requires Proxmox VE 9.2 or later." An earlier release never balances.
-            is_unknown = setting == "auto-rebalance" and story.layout["release"] == "8.4"
+            # docs/variables/pve_ha.md: "Requires Proxmox VE 9.2 or later", and "9.0 or later"
+            is_unknown = setting in ("auto-rebalance", "failback") and story.layout["release"] == "8.4"
             if not is_unknown and (setting != "running" or name not in overruled):
                 yield f"leaves {setting} of a {word} undone: {name} has {actual}"
         is_new = word == "guest" and name not in run.before.guests and name not in run.after.managed
@@ -100,8 +100,16 @@ def _is_unfinished(settings):
     return "lock" in settings or "has not finished creating" in str(settings.get("description"))
 
 
+def _is_undone(story, run, key, name):
+    """Whether a setting gets the value back that the last run to change it has left changed when it failed."""
+    for earlier in reversed([one for one in story.runs if one is not run]):
+        if values := earlier.after.list_changes(earlier.before).get(key, {}).get(name):
+            return earlier.outcome.code != 0 and run.after.list_changes(run.before)[key][name] == values[::-1]
+    return False
+
+
 @invariant
-def unmentioned_settings_stay(_story, run):
+def unmentioned_settings_stay(story, run):
     """docs/concepts.md: with merged, omitted options are kept."""
     changes = run.after.list_changes(run.before)
     for variable, key, item in list_items(run.variables) if run.is_site else ():
@@ -116,6 +124,7 @@ def unmentioned_settings_stay(_story, run):
         # what was pending takes effect with any restart
         before, after = run.before.objects[key], run.after.objects[key]
         touched -= {name for name in touched if before.get(f"pending {name}", ()) == after.get(name)}
+        touched -= {name for name in touched if _is_undone(story, run, key, name)}
         if touched and run.before.objects[key].keys() & touched:
             yield f"changes a setting of a {key[0]} that is not declared: {describe_changes({key: changes[key]})}"
 

@@ -33,6 +33,7 @@ from ..relations import failover
 from ..relations.cluster_state import State
 from . import affinity
 
+_IN_ERROR = "Set its state to disabled, fix what keeps it from starting, then set it to started"
 _ID: dict[str, Any] = {
     "pattern": r"[A-Za-z][A-Za-z0-9_-]+",
     "meaning": "at least two letters, digits, '-' or '_', starting with a letter",
@@ -207,6 +208,12 @@ class HaResource(Resource):
                 yield change.finding("sid", f"the guest is {guest.sid}")
         for change in changes:
             yield from recovery_holds.check_ha_change(api, change, partial(self._may_move, api, change))
+            # check_service_state in PVE/API2/HA/Resources.pm. An earlier task may still rebuild the guest.
+            if change.action == "update" and change.to_set.get("state") != "disabled":
+                guest = view.guests.get(change.key.partition(":")[2])
+                if guest and guest.ha_state == "error":
+                    problem = "the guest is in error state, in which Proxmox refuses this change"
+                    yield replace(change.finding("", problem, _IN_ERROR), pending=True)
 
     @staticmethod
     def _may_move(api: Any, change: Any, sid: str, _node: str) -> bool:
@@ -231,7 +238,7 @@ class HaResource(Resource):
 
     def explain(self, item: Item, reason: str) -> str | None:
         if "in error state" in reason:
-            return "Set its state to disabled, fix what keeps it from starting, then set it to started."
+            return f"{_IN_ERROR}."
         return None
 
 

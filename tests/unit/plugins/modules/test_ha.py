@@ -244,7 +244,10 @@ def test_a_group_and_its_guests(tmp_path: Path, monkeypatch: Any) -> None:
 def test_a_guest_in_error_state(tmp_path: Path, monkeypatch: Any) -> None:
     status = '{"node_status": {}, "service_status": {"vm:100": {"state": "error", "node": "pve1"}}}'
     api = make(tmp_path, monkeypatch, **{"ha/manager_status": status})
+    planned = api.module(HaResource, config=[{"sid": "vm:100", "max_restart": 5}], check=True)
+    assert "in error state" in str(planned["warnings"])
     result = api.module(HaResource, config=[{"sid": "vm:100", "max_restart": 5}])
     assert "in error state" in result["msg"]
+    assert api.writes == []
     assert "Set its state to disabled, fix what keeps it from starting" in result["msg"]
     assert not api.module(HaResource, config=[{"sid": "vm:100", "state": "disabled"}])["failed"]
