@@ -393,10 +393,12 @@ class World:
         """Wait until HA has done what it can do for now."""
         seen = None
         for _attempt in range(12):
+            places = set(self.pve.glob("nodes/*/*/*.conf"))
             self.rounds(1)
             notes = self.pve / "ha/standin-maintenance"
             now = notes.read_text() if notes.exists() else ""
-            if now == seen or not now:
+            # a guest that has moved is started in the next turn of its new node
+            if (now == seen or not now) and places == set(self.pve.glob("nodes/*/*/*.conf")):
                 return
             seen = now
 
