@@ -24,3 +24,5 @@ bugfixes:
   - >-
     Restores, drills and recoveries report it as a change if they start a guest, or resume its replication, after an interrupted
     restore.
+  - >-
+    ``recover.yml`` says so if it has to run again for a node, because one of its guests waits for the recovery of another node.

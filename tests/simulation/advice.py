@@ -103,8 +103,12 @@ def follow(story):
     if any("shutdown" in name for name in story.state.files):
         failures += _insist(story, "startup")
     returned = [name for name in story.list_recovered() if name in world.online and len(world.members) > 1]
+    again = []
     for nodes in filter(None, [",".join(world.named("new")), *returned]):
         failures += _insist(story, "recover", pve_recover_node=nodes, pve_recover_confirm=nodes)
+        again += re.findall(r"pve_recover_node=(\w+) --check' afterwards", story.last_run.outcome.readable)
+    for node in dict.fromkeys(again):
+        failures += _insist(story, "recover", pve_recover_node=node, pve_recover_confirm=node)
     for node in story.list_drained():
         failures += _insist(story, "modules", limit=node, maintenance={"state": "absent"})
     for playbook, extra in story.list_unfinished(_RESUMED):

@@ -109,8 +109,9 @@ class Release:
 
     def _is_ready(self, node: str) -> bool:
         """Return whether HA may move guests to a node. A container would be down during the whole first replication."""
-        for guest in self._state.guests.values():
+        for vmid, guest in self._state.guests.items():
             if node in guest.outdated or (guest.origin == node and (guest.parked or guest.ha_state)):
+                self._warn_of_other_recovery(node, vmid)
                 return False
         is_held = any(pin.node == node for pin in self._state.pins)
         managed = (guest for guest in self._outage.guests.values() if guest.sid in self._view.ha_resources)
@@ -124,6 +125,13 @@ class Release:
             self._ledger.warn(problem, f"{advice(node)} afterwards")
             return False
         return True
+
+    def _warn_of_other_recovery(self, node: str, vmid: str) -> None:
+        """A guest of this node may have gone to another one, which was then lost, too."""
+        guest = self._outage.guests.get(vmid)
+        if guest and guest.node in self._state.rejoining and guest.node not in self._outage.request.nodes:
+            problem = f"the recovery of {node} cannot end before that of {guest.node}, which has {guest.title}"
+            self._ledger.warn(problem, f"{advice(node)} afterwards")
 
     def _list_lagging_jobs(self, node: str) -> dict[str, tuple[str, Job]]:
         """Return the jobs that lead to a node or begin there, and have no success to show, each with its source."""

@@ -60,6 +60,16 @@ def _awaits_detaching(story, run, vmid, slot):
     return f"pending {slot}" in run.before.guests[vmid].config and any(one.get(slot, True) is None for one in slots)
 
 
+def _is_early_replica(run, vmid, slot):
+    """A job that runs right after the creation copies a volume before its first write. No other copy may have any."""
+    volume, old = run.after.slots[vmid, slot], run.before.slots[vmid, slot]
+    stamps = [one.stamp for one in run.before.volumes if one.place not in run.lost_nodes] + [
+        stamp for backup in run.before.backups.values() for stamp in backup.values()
+    ]
+    has_copy = any(stamp.startswith(f"{vmid}/{slot}/") for stamp in stamps)
+    return volume in run.before.volumes and volume.volid == old.volid and not has_copy
+
+
 @invariant
 def disks_stay_current(story, run):
     """Only a restore, a rebuild or the loss of its node takes a disk back in time."""
@@ -70,7 +80,7 @@ def disks_stay_current(story, run):
             continue
         if run.before.guests[vmid].node not in run.lost_nodes or run.before.slots[vmid, slot].is_shared:
             yield f"takes a disk back in time: {slot} of {vmid}"
-        elif not new and run.outcome.code == 0:
+        elif not new and run.outcome.code == 0 and not _is_early_replica(run, vmid, slot):
             yield f"leaves a slot without its data: {slot} of {vmid}"
 
 

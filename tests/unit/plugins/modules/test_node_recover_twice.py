@@ -104,6 +104,17 @@ def test_a_guest_loses_a_second_node(site, seconds):
     assert list(site.recover(nodes=["pve2"])["kept"]) == ["pve2"] and site.record() == State()
 
 
+def test_a_recovery_that_waits_for_another_one_says_so(site):
+    site.add_vm(102, "files", "tank", onboot=1)
+    site.replicate("102-0", "pve2", 60)
+    site.kill("pve3")
+    site.recover()
+    site.kill("pve2")
+    site.recover(nodes=["pve2"])
+    site.set_offline("pve2")
+    assert "the recovery of pve3 cannot end before that of pve2" in " ".join(site.recover()["warnings"])
+
+
 def test_failback_waits_for_the_last_of_two_nodes(site):
     site.add_vm(101, "web", "nas", node="pve1")
     manage(site, 101, "pve2:3,pve3:2,pve1:1")
