@@ -18,6 +18,7 @@ _PLUGINS = Path(__file__).parents[2]
 # Only imported under TYPE_CHECKING
 TYPES = "module_utils.node.answer"
 _OWN_IMPORT = re.compile(r"from (\.+)([\w.]*) import (\([^)]*\)|.*)")
+_TOP_IMPORT = re.compile(f"\n{_OWN_IMPORT.pattern}")
 _DOCUMENTATION = re.compile(
     r'(\n(?:DOCUMENTATION|EXAMPLES|RETURN|    (?:documentation|examples|returns)) = )r?"""(.*?)"""', re.DOTALL
 )
@@ -26,24 +27,25 @@ _DOCUMENTATION = re.compile(
 def collect(roots: Iterable[str], registries: Container[str] = (), unused: Container[str] = ()) -> dict[str, str]:
     """Return the texts of C(roots) and of all that they import, by name. The imports of C(registries) are not followed.
 
-    C(unused): files that only functions import which this call does not reach.
+    C(unused): files for which this call reaches no function that imports them. An import at the top of a file still counts.
     """
     found: dict[str, str] = {}
-    left = list(roots)
+    left = [name for name in roots if name not in unused]
     while left:
         name = left.pop()
-        if name in found or name in unused or name == TYPES:
+        if name in found or name == TYPES:
             continue
         with open(_path(name), encoding="utf-8") as file:
             found[name] = without_documentation(file.read())
         if name not in registries:
-            left += imports(name, found[name])
+            left += [one for one in imports(name, found[name]) if one not in unused]
+            left += imports(name, found[name], _TOP_IMPORT) if unused else ()
     return dict(sorted(found.items()))
 
 
-def imports(name: str, text: str) -> Iterator[str]:
+def imports(name: str, text: str, pattern: re.Pattern[str] = _OWN_IMPORT) -> Iterator[str]:
     """Yield the files of this collection that a file imports, also inside of functions."""
-    for dots, below, members in _OWN_IMPORT.findall(text):
+    for dots, below, members in pattern.findall(text):
         package = ".".join(name.split(".")[: -len(dots)])
         place = f"{package}.{below}".strip(".")
         if os.path.isfile(_path(place)):

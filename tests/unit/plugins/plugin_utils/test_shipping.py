@@ -40,6 +40,12 @@ def test_host_gets_only_its_subjects(names, most_lines, foreign):
     assert [name for name, text in files.items() if "short_description:" in text or "- name: " in text] == []
 
 
+@pytest.mark.parametrize("kind", ["ha_resource", "backup_job", "storage", "ceph_pool"])
+def test_tracked_kinds_bring_what_their_files_import(kind):
+    files = subjects.code("planned_changes", {"steps": [], "tracking": [{"kinds": [kind]}]})
+    assert "module_utils.resources.relations.cluster_state" in files
+
+
 def test_modules_without_work_are_left_out():
     idle = {"sdn": {"state": "merged"}, "vm": {"config": []}, "role": {"state": "overridden"}, "realm": {}}
     busy = {"user": {"config": [], "state": "overridden"}, "pool": {"state": "gathered"}, "ha": {"guests": []}}
