@@ -28,7 +28,7 @@ class Packages(Operation):
         if not module.params["networking"] or module.params["background"]:
             return result
         apt = Apt(Machine(), Deadline(module.params["timeout"]))
-        return networking_repair.repair(apt, cast("Declared", result), check=module.check_mode)
+        return networking_repair.repair(apt, cast(Declared, result), check=module.check_mode)
 
     documentation = """
 short_description: Install Debian packages and finish interrupted installations

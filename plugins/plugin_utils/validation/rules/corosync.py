@@ -160,7 +160,7 @@ def _one_uplink(wiring: Wiring, bonds: list[str]) -> Iterator[Finding]:
 
 
 def _busy_link(wiring: Wiring) -> Iterator[Finding]:
-    number, preferred = next(iter(wiring.links.items()))
+    (number, preferred), *_fallbacks = wiring.links.items()
     place, start = wiring.host.place(LINKS), f"corosync's preferred link {number} shares"
     if shared := next(filter(None, map(preferred.shared_with, wiring.ceph)), ""):
         problem = f"{start} {shared} with Ceph, whose recovery {_FENCES}"

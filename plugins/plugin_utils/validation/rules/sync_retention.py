@@ -36,7 +36,8 @@ def _list_retentions(inventory: Inventory, server: Server, store: str, namespace
     for host in inventory:
         for _place, storage in host.items(storages.STORAGES):
             if _locate(storage) == (server.name, store, namespace):
-                jobs = [job for _, job in host.items("pve_backup_jobs") if job.get("storage") == storage.get("storage")]
+                all_jobs = [job for _place, job in host.items("pve_backup_jobs")]
+                jobs = [job for job in all_jobs if job.get("storage") == storage.get("storage")]
                 with contextlib.suppress(ValueError):
                     retentions += [PRUNE.read(one["prune_backups"]) for one in (storage, *jobs) if storages.prunes(one)]
     numbers = [{name: int(count) for name, count in one.items() if str(count).isdecimal()} for one in retentions]
