@@ -29,7 +29,7 @@ NOT_ON_THE_DEMO = {
     "status.servicemap.services.rgw",
 }
 # Types of arguments (src/common/cmdparse.cc). All others are strings.
-ARGUMENT_TYPES = {"CephBool": "bool", "CephInt": "int", "CephOsdName": "int"}
+ARGUMENT_TYPES = {"CephBool": "bool", "CephFloat": "float", "CephInt": "int", "CephOsdName": "int"}
 
 
 class Fake:
