@@ -11,8 +11,8 @@ from ansible_collections.baremetal.proxmox.tests.infra.test_pair import ADDRESSE
 # or a shared address, one looks for Python and one does the rest.
 EXECUTIONS = 2
 # Guests cost a call each. Their health checks ask each node for its containers, its tasks and the volumes of some storages.
-# The demo needs 72. The SDN zones that test_plan.py leaves cost one more on each node.
-API_CALLS = 75
+# The SDN zones that test_plan.py leaves cost one call on each node.
+API_CALLS = 72
 
 
 def api_calls() -> int:

@@ -163,9 +163,12 @@ class Client:
                 self._node = str(next(row["name"] for row in rows if row.get("local")))
         return self._node
 
-    def remember(self) -> None:
-        """Ask everything only once, in a run that changes nothing. After any wait, everything is asked again."""
-        self._answers = {}
+    def remember(self, answers: dict[tuple[str, str], Any] | None = None) -> None:
+        """Ask everything only once, in a run that changes nothing. After any wait, everything is asked again.
+
+        C(answers): a dictionary that other clients of the same API fill, too.
+        """
+        self._answers = {} if answers is None else answers
 
     @contextlib.contextmanager
     def limited_to(self, seconds: float) -> Iterator[None]:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
@@ -45,10 +46,13 @@ def read_status(machine: Machine, readers: Mapping[str, Reader]) -> dict[str, An
     try:
         api["fingerprint"] = machine.certificate(machine.hostname)
         session = DirectReader(local_session())
-        Client(session, timeout=VERSION_SECONDS, local=True).get("/version")
+        first = _ask_first(Client(session, timeout=VERSION_SECONDS, local=True), machine.hostname, readers)
     except ProxmoxError as error:
         return {"api": {**api, "error": str(error)}, **read}
+    read |= first
     for part, reader in sorted(readers.items()):
+        if part == "api" and first:
+            continue
         if part in _CONFIGURED_IN and not (machine.read(_CONFIGURED_IN[part]) or "").strip():
             continue
         # hung pvedaemon workers never answer, and only storages are worth a long wait
@@ -63,6 +67,18 @@ def read_status(machine: Machine, readers: Mapping[str, Reader]) -> dict[str, An
             errors.append(str(error))
     api |= {"answers": True, "error": "; ".join(errors) or None, "certificates": read.pop("certificates", {})}
     return {"api": api, **read}
+
+
+def _ask_first(client: Client, node: str, readers: Mapping[str, Reader]) -> dict[str, Any]:
+    """Raise if the API does not answer. Return the part C(api) if its call has shown that it does.
+
+    pveproxy answers both calls without pvedaemon (PVE/API2/Certificates.pm).
+    """
+    if "api" in readers:
+        with contextlib.suppress(ApiError):
+            return readers["api"](client, node)
+    client.get("/version")
+    return {}
 
 
 def _explain(machine: Machine, storages: Iterable[dict[str, Any]]) -> None:

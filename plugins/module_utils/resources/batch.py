@@ -86,6 +86,8 @@ class Connections:
     def __init__(self, module: Any) -> None:
         self.module = module
         self.clients: dict[Any, Client] = {}
+        # in check mode, by product. Ceph's modules have a client of their own for the same API
+        self._answers: dict[str, dict[tuple[str, str], Any]] = {}
         self.ceph: Any = None
         # in check mode, what the batches so far would create or change
         self.planned: list[tuple[type, str]] = []
@@ -103,9 +105,9 @@ class Connections:
 
     def client(self, runner: ResourceModule) -> Client:
         if runner.connect not in self.clients:
-            self.clients[runner.connect] = runner.connect(self.module)
+            client = self.clients[runner.connect] = runner.connect(self.module)
             if self.module.check_mode:
-                self.clients[runner.connect].remember()
+                client.remember(self._answers.setdefault(client.product.service, {}))
         return self.clients[runner.connect]
 
     def monitors(self, runner: ResourceModule) -> Any:

@@ -44,6 +44,10 @@ def both(*plants):
     return plant
 
 
+# Whichever of these comes first shows whether the API answers
+DEAD_API = {"/version": refused("/version"), "certificates/info": refused("/certificates/info")}
+
+
 def failing_job(**state):
     job = {"id": "100-0", "fail_count": 1, **state}
     return both(sets("files", {"/etc/pve/replication.cfg": "local: 100-0\n"}), sets("pve1.api", {"replication": [job]}))
@@ -182,7 +186,7 @@ FAULTS = {
     "unread/smart/pbs1": ("/dev/sda does not respond", sets("pbs1.programs", {"smartctl": Timeout("smartctl", 20)})),
     "watch/pve2": ("stopped reporting", stopped_watch),
     "service/pve2/pvescheduler": ("pvescheduler is not running", sets("pve2.stopped", {"pvescheduler"})),
-    "api/pve2": ("does not answer", sets("pve2.api", {"/version": refused("/version")})),
+    "api/pve2": ("does not answer", sets("pve2.api", DEAD_API)),
     "certificate/pve2/pve-ssl.pem": ("has expired", expires("pve2", "pve-ssl.pem", -1)),
     "certificate/pve-root-ca.pem": ("expires in 5 days", expires("pve2", "pve-root-ca.pem", 5)),
     "certificate/pbs1/proxy.pem": ("expires in 13 days", expires("pbs1", "proxy.pem", 13)),

@@ -53,7 +53,7 @@ def test_a_node_without_the_library_is_read_through_pvesh(world: World, monkeypa
     monkeypatch.setitem(sys.modules, "proxmoxer", None)
     monkeypatch.setattr(direct.PveshReader, "send", lambda _self, _method, path, *_more: paths.append(path) or [])
     api = run(monkeypatch, node_info, world, {"gather": ["api"]})["node"]["api"]
-    assert (api["answers"], api["error"], paths[0]) == (True, None, "/version")
+    assert (api["answers"], api["error"], paths[0]) == (True, None, "/nodes/pve2/certificates/info")
 
 
 def test_guests_are_not_known_without_the_cluster_file_system(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -132,6 +132,7 @@ CERTIFICATES = (
     {},
     [{"filename": "pve-ssl.pem", "notafter": NOW - 60}, {"filename": "pve-root-ca.pem", "notafter": NOW + 86400 * 9}],
 )
+UNREADABLE = (*CERTIFICATES[:3], ApiError(500, *CERTIFICATES[:2], "broken"))
 API = {
     "fingerprint": FINGERPRINT,
     "backup_fingerprint": None,
@@ -178,7 +179,7 @@ HA = (
     [
         (
             ["storage", "api"],
-            [VERSION, CERTIFICATES, DEFINED, STORAGE],
+            [CERTIFICATES, DEFINED, STORAGE],
             {
                 "api": API,
                 "storage": [
@@ -249,7 +250,6 @@ HA = (
         (
             ["sdn", "api"],
             [
-                VERSION,
                 CERTIFICATES,
                 ("GET", "/nodes/pve2/sdn/zones", {}, ApiError(501, "GET", "/nodes/pve2/sdn/zones", "not implemented")),
             ],
@@ -271,7 +271,6 @@ HA = (
         (
             ["api", "ha"],
             [
-                VERSION,
                 CERTIFICATES,
                 ("GET", "/cluster/ha/status/current", {}, ApiError(500, "GET", "/cluster/ha/status/current", "broken")),
             ],
@@ -283,17 +282,28 @@ HA = (
         ),
         (
             ["api", "storage"],
-            [("GET", "/version", {}, ConnectionLost("GET", "/version", "refused", maybe_done=True))],
+            [(*CERTIFICATES[:3], ConnectionLost(*CERTIFICATES[:2], "refused", maybe_done=True))],
             {
                 "api": {
                     "fingerprint": FINGERPRINT,
                     "backup_fingerprint": None,
                     "answers": False,
-                    "error": "GET /version: no answer from the API (refused); the call may have been carried out all the same",
+                    "error": "GET /nodes/pve2/certificates/info: no answer from the API (refused);"
+                    " the call may have been carried out all the same",
                     "certificates": {},
                 },
                 "storage": [],
             },
+        ),
+        (
+            ["storage"],
+            [("GET", "/version", {}, ConnectionLost("GET", "/version", "refused", maybe_done=True))],
+            {"storage": []},
+        ),
+        (
+            ["api"],
+            [UNREADABLE, VERSION, UNREADABLE],
+            {"api": {**API, "certificates": {}, "error": f"GET {CERTIFICATES[1]}: broken (HTTP 500)"}},
         ),
     ],
 )

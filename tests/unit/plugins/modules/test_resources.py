@@ -7,15 +7,20 @@
 from __future__ import annotations
 
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from ansible.module_utils import basic
 from ansible.module_utils.testing import patch_module_args
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.modules import resources
 from ansible_collections.baremetal.proxmox.tests.canaries import canary, found_in
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
+
+from ..module_utils.fake_api import FakeTransport
 
 ALICE = {"userid": "alice@pve"}
 USERS = {
@@ -230,3 +235,14 @@ def test_the_order_of_networks_guests_and_firewall() -> None:
     wanted = ["sdn", "firewall_group", "firewall_rule", "firewall_options"]
     assert sorted(wanted, key=order.index) == wanted
     assert order.index("firewall_node_rule") < order.index("firewall_node_options")
+
+
+@pytest.mark.parametrize(("check", "reads"), [(True, 1), (False, 2)])
+def test_clients_of_one_api_share_answers_only_in_check_mode(check: bool, reads: int) -> None:
+    transport = FakeTransport([("GET", "/storage", {}, [])] * reads + [("GET", "/storage", {}, ["other"])])
+    connections = batch.Connections(SimpleNamespace(check_mode=check))
+    answers = []
+    for product in (VIRTUAL_ENVIRONMENT, VIRTUAL_ENVIRONMENT, BACKUP_SERVER):
+        runner: Any = SimpleNamespace(connect=lambda _module, product=product: Client(transport, product=product))
+        answers.append(connections.client(runner).get("/storage"))
+    assert answers == [[], [], ["other"]]
