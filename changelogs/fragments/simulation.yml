@@ -26,3 +26,5 @@ bugfixes:
     restore.
   - >-
     ``recover.yml`` says so if it has to run again for a node, because one of its guests waits for the recovery of another node.
+  - >-
+    ``shutdown.yml`` stops if a node that was off comes back during the run. It succeeded, although that node stayed on with its guests.

@@ -34,3 +34,16 @@
     - {do: node_dies, node: pve1, seconds: 600}
     - {do: remove_node, node: pve1}
     - {do: follow_advice}
+
+- name: A shutdown does not succeed if a node has come back and started its guests
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, name: app101, kind: vm, node: pve1, storage: nas, running: true}}
+        - {variable: pve_guests, set: {vmid: 102, name: app102, kind: vm, node: pve3, storage: nas, running: true, onboot: true}}
+    - {do: apply}
+    - {do: node_dies, node: pve3, seconds: 10}
+    - {do: shut_down, faults: [{kind: node returns, counts: writes, at: 4, node: pve3}]}
+    - {do: shut_down}
+    - {do: start_up}

@@ -20,7 +20,7 @@ SHUTDOWN = Phase("shutdown", run_by="playbooks/shutdown.yml")
 STARTUP = Phase("startup", run_by="playbooks/startup.yml")
 _FOUND, _POWER = "__pve_power_found", "__pve_power_bmc"
 _STOPPED, _STARTED = "__pve_power_stopped", "__pve_power_started"
-_STILL = "__pve_power_still"
+_STILL, _BACK = "__pve_power_still", "__pve_power_back"
 
 
 def _nodes(host: Host) -> list[Host]:
@@ -189,6 +189,22 @@ def remaining(host: Host) -> Work:
 def clients(host: Host) -> Work:
     if _up(host) and (_is_node(host) or host.name in host.values["pve_ceph_rgw"]):
         yield _machine(host, "idle")
+
+
+@SHUTDOWN.step("host_connection", reads=True)
+def absent(host: Host) -> Work:
+    """Before each group of machines goes off, because the last group follows the nodes."""
+    if _is_node(host) and not _up(host) and not host.run.check_mode:
+        yield Call()
+
+
+@SHUTDOWN.step(reads=True)
+def returned(host: Host) -> Work:
+    if host.result(_BACK).get("up"):
+        yield Problem(
+            f"{host.name} was off when this run began, but is on now, and may have started its guests."
+            " Run shutdown.yml again, without it in pve_power_offline."
+        )
 
 
 def _wave(host: Host) -> str:

@@ -110,6 +110,7 @@ REGISTERED = {
     "__pve_plan",
     "__pve_plan_health",
     "__pve_postponed",
+    "__pve_power_back",
     "__pve_power_bmc",
     "__pve_power_found",
     "__pve_power_started",

@@ -1,4 +1,11 @@
 ---
+- name: Ask the nodes that were off again
+  baremetal.proxmox.step: {name: shutdown.absent}
+  register: __pve_power_back
+
+- name: Stop if a node has come back
+  baremetal.proxmox.step: {name: shutdown.returned}
+
 - name: Turn off one group of machines
   when: lookup('baremetal.proxmox.due', 'shutdown.its_turn')
   block:
