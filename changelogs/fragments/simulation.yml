@@ -28,3 +28,5 @@ bugfixes:
     ``recover.yml`` says so if it has to run again for a node, because one of its guests waits for the recovery of another node.
   - >-
     ``shutdown.yml`` stops if a node that was off comes back during the run. It succeeded, although that node stayed on with its guests.
+  - >-
+    The plan warns if a guest is to start on a node that lacks its bridge, mapping, snippet or local volume, as after a move by HA.

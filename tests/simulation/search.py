@@ -73,6 +73,8 @@ def search(options):
                 seen.add(kind)
                 print(f"\nAfter {seconds:.0f} s:")
                 _report(story, violation, options, seed)
+            else:
+                print(f"Seed {seed} also breaks {violation[1]}: {violation[2]}", flush=True)
         if real() - began > 60 * options.minutes:
             break
     print(f"\nSeeds {options.seed} to {seed}")

@@ -47,6 +47,11 @@ class VolumeId:
         return cls(text, found["storage"], owner, suffix, prefix.startswith("base"), found["template"])
 
 
+def name_of(volume: str) -> str:
+    """Return a volume ID without its storage, directory and base."""
+    return volume.partition(":")[2].rpartition("/")[2]
+
+
 def find_owners(text: str) -> set[str]:
     """Return the VMIDs in the names of all volumes that a volume ID, a path or a command line mentions."""
     return {found["vmid"] for found in re.finditer(rf"\b{_NAME.pattern}", text)}

@@ -16,10 +16,10 @@ from ..core.errors import ProxmoxError
 from ..guests.config import Section
 from ..guests.devices import Disk
 from ..guests.guest import Guest
-from ..guests.volume_id import VolumeId
+from ..guests.volume_id import VolumeId, name_of
 from ..resources.backups.catalog import reason
 from ..view.replication import Job
-from .datasets import Datasets, name_of
+from .datasets import Datasets
 from .outage import Outage
 
 DISK, REPLICA, BACKUP = "disk", "replica", "backup"

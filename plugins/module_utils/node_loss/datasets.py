@@ -17,6 +17,7 @@ from collections.abc import Iterable
 
 from ..api.connection import Api
 from ..guests.storages import Storage
+from ..guests.volume_id import name_of
 from ..resources.guests.node_files import NodeFiles
 
 _REPLICATED = re.compile(r"__replicate_\d+-\d+_(\d+)__")
@@ -61,8 +62,3 @@ def choose_kept_name(volume: str) -> str | None:
         moment = time.strftime("%Y%m%d-%H%M", time.gmtime())
         return f"{volume.removesuffix(found[0])}{found[1]}-kept-{moment}-{found[2]}"
     return None
-
-
-def name_of(volume: str) -> str:
-    """Return a volume ID without its storage, directory and base."""
-    return volume.partition(":")[2].rpartition("/")[2]

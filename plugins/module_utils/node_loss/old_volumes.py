@@ -15,9 +15,9 @@ from ..core.errors import ProxmoxError
 from ..guests.devices import CLOUD_INIT_VOLUME
 from ..guests.guest import Guest
 from ..guests.storages import Storage, StoredVolume
-from ..guests.volume_id import VolumeId
+from ..guests.volume_id import VolumeId, name_of
 from ..resources.backups.catalog import reason
-from .datasets import Datasets, choose_kept_name, name_of
+from .datasets import Datasets, choose_kept_name
 from .ledger import Ledger
 from .outage import Outage
 

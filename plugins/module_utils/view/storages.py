@@ -14,6 +14,7 @@ from ..guests import content_types
 from ..guests.devices import find_storage
 from ..guests.storages import FreeSpace, NodeStorage, Storage, StoredVolume
 from ..guests.values import get_text
+from ..guests.volume_id import VolumeId, name_of
 from .nodes import NodeView
 
 # Where a volume is in the storage's list of contents
@@ -108,6 +109,17 @@ class StorageView(NodeView):
         except ApiError:
             # there is no such storage, or it is offline
             return []
+
+    def lacks_local_volume(self, node: str, volume: str) -> bool:
+        """Shared storages are not listed, which may take long. A storage that does not answer, or a token, tells nothing."""
+        storage, parsed = self.get_settled_storage(find_storage(volume)), VolumeId.parse(volume)
+        if not (parsed and storage.is_local) or "!" in self.api.user:
+            return False
+        try:
+            stored = self.list_volumes(node, storage.name)
+        except ApiError:
+            return False
+        return name_of(volume) not in {name_of(found.id) for found in stored}
 
     def read_volume(self, node: str, volume: str) -> StoredVolume:
         row = self._read_row(f"/nodes/{node}/storage/{find_storage(volume)}/content/{volume}")

@@ -35,6 +35,7 @@ def run_follows_its_plan(story, run):
         return
     if run.outcome.code != 0:
         doubts = [line["change"] for line in plan.outcome.plan if line["action"] == "pending"]
+        doubts += [f"'{vmid}'" for vmid in re.findall(r"\[(\d+)\]\.running: may not start", plan.outcome.readable)]
         # docs/plan.md: "A run can fail even if the plan shows no problem", for an outside reason such as a full storage
         if not (story.world.filler or any(doubt in run.outcome.readable for doubt in doubts)):
             yield f"fails after a plan that has passed: {run.outcome.errors}"

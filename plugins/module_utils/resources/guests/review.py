@@ -35,6 +35,7 @@ from .checks import (
     passwords,
     removal,
     settings,
+    start,
     storage_names,
     stray_volumes,
     unused_options,
@@ -157,7 +158,7 @@ class Review:
         if replicated:
             for finding in warn_of_failing_jobs(self._view, self._view.list_jobs(plan.vmid), replicated):
                 yield finding.inside("move_volumes").inside(plan.where)
-        yield from _run_checks([settings.check_unreadable_slots, settings.check_start], [plan], self._view)
+        yield from _run_checks([settings.check_unreadable_slots, start.check_start], [plan], self._view)
 
     def _review_pools(self) -> Iterator[Finding]:
         yield from _run_checks([settings.check_pool], self.plans.values(), self._view)

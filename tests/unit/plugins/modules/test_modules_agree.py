@@ -289,6 +289,25 @@ def test_guest_that_exists_is_not_refused_for_its_node(rack):
     assert rack.config(101)["memory"] == "128"
 
 
+@pytest.mark.parametrize(
+    "lack", ["", "the bridge vmbr0", "the snippet local:snippets/prepare.sh", "tank:vm-101-disk-0"]
+)
+def test_preview_of_a_start_names_what_the_node_lacks(rack, lack):
+    """HA moves a guest without its local volumes, and to any node."""
+    rack.put("pve3", "var/lib/vz/snippets/prepare.sh")
+    if "snippet" not in lack:
+        rack.put("pve1", "var/lib/vz/snippets/prepare.sh")
+    rack.add_vm(101, "web", "tank", start=False, hookscript="local:snippets/prepare.sh")
+    if "tank" not in lack:
+        rack.replicate("101-0", "pve1")
+    if "bridge" in lack:
+        rack.set_bridges("pve1", "vmbr9")
+    (rack.pve / "nodes/pve3/qemu-server/101.conf").rename(rack.pve / "nodes/pve1/qemu-server/101.conf")
+    result = rack.module(VirtualMachine, config=[{"vmid": 101, "running": True}], check=True)
+    assert (result["failed"], result["changed"], len(result["warnings"])) == (False, True, bool(lack)), result
+    assert all(f"running: may not start, because pve1 lacks {lack}" in text for text in result["warnings"])
+
+
 @pytest.mark.parametrize(("declared", "node"), [("vmbr0", "pve4"), ("vmbr9", "pve1")])
 def test_plan_counts_a_node_that_the_run_adds(rack, monkeypatch, declared, node):
     def start(connect):

@@ -89,12 +89,6 @@ def _list_device_options(options: GuestOptions) -> Iterator[tuple[str, str]]:
         yield slot, f"numa_nodes.{slot}"
 
 
-def check_start(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
-    """The start that completes an interrupted creation cannot be left out."""
-    if plan.existing and plan.to_set.running and (reason := view.describe_maintenance(plan.existing.node)):
-        yield plan.refuse("running", reason, "End the maintenance first")
-
-
 def check_pool(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     pool = plan.to_set.pool
     if not pool:
