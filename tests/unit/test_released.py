@@ -10,7 +10,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core import depr
 from validate_in_process import judge
 
 ROOT = Path(__file__).parents[2]
-RELEASES = ("add0aad", "cb563da", "0a91c72c", "f0e9c5bc", "d2fa45c7", "5655a062")
+RELEASES = ("add0aad", "cb563da", "0a91c72c", "f0e9c5bc", "d2fa45c7", "5655a062", "bb499d31")
 RELEASED = set((ROOT / "tests/unit/public_names.txt").read_text().splitlines())
 public_names = runpy.run_path(str(ROOT / "tools/public_names.py"))["public_names"]
 
