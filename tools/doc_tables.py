@@ -15,8 +15,8 @@ _TABLE = re.compile(r'(<!-- "make generate" writes this table: (\w+) -->\n)\n?(?
 _DEFAULT = re.compile(r" Defaults to ((?:(?!\. ).)+)\.$")
 # A module belongs to the area with the longest pattern that matches
 AREAS = {
-    "Bare machines": "bmc install_*",
-    "Hosts": "node_* apt_repositories host_connection old_kernels packages subscription",
+    "Bare machines": "bmc",
+    "Hosts": "node_* apt_repositories old_kernels packages subscription",
     "Networking": "node_network* sdn",
     "Cluster": "cluster* datacenter_* hardware_mapping metric_server node_options notification_* usage_info",
     "Certificates": "acme_* certificate",
@@ -28,8 +28,7 @@ AREAS = {
     "Firewall": "firewall_*",
     "High availability": "ha_*",
     "Backups": "backup_* file_backup guest_backup guest_drill guest_restore pbs_*",
-    "Acceptance tests": "accept_*",
-    "Inventories and runs": "history_* inventory_* planned_changes preflight_verdict resources* step validate_inventory",
+    "Inventories and runs": "history_* inventory_* resources* validate_inventory",
     "Other": "*",
     "[Deprecated](docs/deprecated.md)": "ceph_info kernel_command_line",
 }

@@ -17,6 +17,7 @@ description:
   - These are tests, so each call acts again. Only a migration to where the canary is does nothing.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   action:
     description:

@@ -14,6 +14,7 @@ short_description: Read what the acceptance tests need to know
 description: For C(playbooks/accept.yml). It changes nothing.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   gather:
     description: V(node) reads this machine. V(cluster) reads what all nodes share, so one of them is enough.

@@ -16,6 +16,7 @@ description:
   - The receiver ends after one test.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   address:
     description: The address of this node in the network.

@@ -27,6 +27,7 @@ notes:
   - The next run completes an interrupted one.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   without:
     description: Names of the nodes that never return. Their monitors have the same names, unless you chose others.

@@ -21,6 +21,7 @@ notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   release:
     description: Ceph release to upgrade to.

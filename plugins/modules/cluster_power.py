@@ -18,6 +18,7 @@ description:
   - Run it on one node. The playbooks C(shutdown.yml) and C(startup.yml) combine it with M(baremetal.proxmox.node_power).
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   state:
     description: State of the cluster. Either one can follow an interrupted run.

@@ -31,6 +31,8 @@ options:
     type: list
     elements: str
     version_added: 0.6.0
+extends_documentation_fragment:
+  - baremetal.proxmox.internal
 attributes:
   check_mode:
     description: Runs in check mode as well, but accepts no host key.

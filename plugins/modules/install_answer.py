@@ -69,6 +69,8 @@ options:
     type: str
     choices: [present, withdrawn, absent]
     default: present
+extends_documentation_fragment:
+  - baremetal.proxmox.internal
 attributes:
   check_mode:
     description: Checks the answer and the image, but writes and starts nothing.

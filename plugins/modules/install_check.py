@@ -28,6 +28,8 @@ options:
     description: Whether the machine may be installed in any case.
     type: bool
     default: false
+extends_documentation_fragment:
+  - baremetal.proxmox.internal
 attributes:
   check_mode:
     description: Runs in check mode as well, because it changes nothing.

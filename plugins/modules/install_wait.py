@@ -28,6 +28,8 @@ options:
     description: Stop waiting when no machine has begun or ended its installation for this many seconds.
     type: int
     default: 3600
+extends_documentation_fragment:
+  - baremetal.proxmox.internal
 attributes:
   check_mode:
     description: Returns at once.

@@ -66,6 +66,7 @@ options:
     version_added: 0.4.0
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 attributes:
   platform:
     description: Runs on the controller.

@@ -68,6 +68,7 @@ options:
     default: {}
 extends_documentation_fragment:
   - baremetal.proxmox.node.read_only
+  - baremetal.proxmox.internal
 seealso:
   - module: baremetal.proxmox.node_facts
 author:

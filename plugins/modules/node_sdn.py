@@ -18,6 +18,7 @@ description:
     active.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 notes:
   - A default C(dnsmasq.service) that has a configuration is left alone.
   - The module does nothing on a machine without Proxmox VE.

@@ -17,6 +17,7 @@ extends_documentation_fragment:
   - baremetal.proxmox.connection.backup_server
   - baremetal.proxmox.connection
   - ansible.builtin.action_common_attributes
+  - baremetal.proxmox.internal
 attributes:
   check_mode:
     support: full

@@ -100,6 +100,7 @@ options:
     version_added: 0.5.0
 extends_documentation_fragment:
   - baremetal.proxmox.node.read_only
+  - baremetal.proxmox.internal
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """

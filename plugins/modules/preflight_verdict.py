@@ -59,6 +59,7 @@ options:
     default: ""
 extends_documentation_fragment:
   - baremetal.proxmox.node.read_only
+  - baremetal.proxmox.internal
 attributes:
   platform:
     description: Runs on the controller.

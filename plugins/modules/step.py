@@ -17,6 +17,7 @@ notes:
   - It is meant for the roles of this collection. The names of the steps are private, and may change in any release.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   name:
     description: The step, as C(PHASE.STEP).

@@ -15,6 +15,7 @@ description:
   - Runs on a cluster node, so that it uses the same network path as backups.
 extends_documentation_fragment:
   - baremetal.proxmox.node.read_only
+  - baremetal.proxmox.internal
 options:
   config:
     description: The storages to check.

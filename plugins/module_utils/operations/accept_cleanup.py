@@ -78,6 +78,7 @@ short_description: Remove what the acceptance tests have left
 description: Also after a run that was killed. It removes nothing that the tests have not made.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   scope:
     description:

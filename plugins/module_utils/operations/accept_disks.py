@@ -63,6 +63,7 @@ description:
   - A node cannot tell a LUN of a SAS array from a disk of its own. List those that other hosts see in O(skip).
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   test:
     description:

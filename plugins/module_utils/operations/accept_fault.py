@@ -95,6 +95,7 @@ description:
   - The run has to pass M(baremetal.proxmox.cluster_gate) on this node first, with the step V(network) or V(reboot).
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   fault:
     description:

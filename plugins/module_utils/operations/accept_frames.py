@@ -81,6 +81,7 @@ description:
   - The members of a bond send with four made-up MAC addresses each, so that the switch does not move the bond's.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   step:
     description:

@@ -49,6 +49,7 @@ description:
   - M(baremetal.proxmox.accept_cleanup) removes it. It is not created if the monitors would forbid that.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   seconds:
     description: How long C(rados bench) writes, and then reads. It fills at most a tenth of the free space.

@@ -81,6 +81,7 @@ description:
   - Run it on all nodes while the cluster is locked. M(baremetal.proxmox.accept_cleanup) removes the timer if HA is armed.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options: {}
 """
     examples = """

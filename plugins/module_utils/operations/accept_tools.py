@@ -26,6 +26,7 @@ short_description: Install the tools of the acceptance tests
 description: Installs them as M(baremetal.proxmox.packages) does, but neither starts nor enables their services.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   name:
     description: The packages.

@@ -62,6 +62,7 @@ description:
     M(baremetal.proxmox.accept_pool) and the canary of M(baremetal.proxmox.accept_canary) are back.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   step:
     description: V(begin) starts a process, which waits three minutes for the reset. V(collect) waits for its end.

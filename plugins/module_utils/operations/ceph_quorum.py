@@ -72,7 +72,8 @@ class CephQuorum(Operation):
             if not IDENT.fullmatch(name):
                 raise InputError(f"without: expected letters, digits and inner hyphens, found '{name}'.")
             if name in (self.machine.hostname, *idents):
-                raise InputError(f"{self.machine.hostname}: without: {name} is this node or its monitor.")
+                problem = f"without: {name} is the node on which the module runs, or its monitor."
+                raise InputError(f"{self.machine.hostname}: {problem}", hint="List only lost nodes.")
 
     def _require_dead(self, survivor: quorum.Survivor, found: quorum.MonitorMap, without: Sequence[str]) -> None:
         living = [
@@ -103,6 +104,7 @@ notes:
   - The next run completes an interrupted one.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   without:
     description: Names of the nodes that never return. Their monitors have the same names, unless you chose others.

@@ -30,6 +30,7 @@ notes:
   - A machine outside of the cluster cannot ask Ceph, so the module does not check the order there.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   release:
     description: Ceph release to upgrade to.

@@ -46,6 +46,7 @@ description:
   - A node only becomes V(idle) or V(off) if its cluster has been stopped, and none of its guests is running.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+  - baremetal.proxmox.internal
 options:
   state:
     description:

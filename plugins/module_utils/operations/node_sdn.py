@@ -87,7 +87,7 @@ description:
   - Run this module on every node before and after M(baremetal.proxmox.sdn).
   - If a zone has DHCP, it disables Debian's default C(dnsmasq.service), and starts the DHCP servers of the zones.
   - It removes the NAT rules that SDN had during the previous run of this module and no longer has. Proxmox leaves them active.
-extends_documentation_fragment: [baremetal.proxmox.node]
+extends_documentation_fragment: [baremetal.proxmox.node, baremetal.proxmox.internal]
 notes:
   - A default C(dnsmasq.service) that has a configuration is left alone.
   - The module does nothing on a machine without Proxmox VE.

@@ -48,6 +48,7 @@ description:
   - Replaces a fingerprint in all storages of the type C(pbs) that have it. On a machine without Proxmox VE, it does nothing.
 extends_documentation_fragment:
   - baremetal.proxmox.connection
+  - baremetal.proxmox.internal
 options:
   previous:
     description: SHA-256 fingerprint of the former certificate.
