@@ -97,7 +97,7 @@ def _preview(directory: Path, given: Mapping[str, Any]) -> dict[str, Any]:
 def _state_directory(directory: str, host: str) -> Path:
     """The files of a host are named after it, and have to stay in this directory."""
     if not directory.strip():
-        raise AnsibleActionFail("directory: expected a path, found an empty text.")
+        raise AnsibleActionFail("directory: expected a path, found an empty string.")
     if not host.strip() or host.startswith((".", "-")) or "/" in host or not host.isprintable():
         raise AnsibleActionFail(f"host: expected the inventory name of a machine, found {host!r}.")
     return Path(directory)

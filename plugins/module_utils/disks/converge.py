@@ -263,7 +263,9 @@ def _misplaced(disks: Disks, one: FileSystem) -> Iterator[Finding]:
         else:
             yield one.finding("", "exists, but none of its disks can be found")
     elif others:
-        yield one.finding("devices", f"already exists on {listed(found)}, not on {listed(others)}")
+        yield one.finding(
+            "devices", f"the storage already exists on {listed(found)}, but the inventory lists {listed(others)}"
+        )
 
 
 def _taken(disks: Disks, one: FileSystem) -> Iterator[Finding]:

@@ -26,7 +26,7 @@ def _path(host: Host, name: str) -> Path:
     """On the controller. Without its known hosts, a node that is off would count as a bare machine."""
     text = host.values[f"pve_install_{name}"]
     if not text.strip():
-        raise InputError(f"{host.name}: pve_install_{name}: expected a path, found an empty text.")
+        raise InputError(f"{host.name}: pve_install_{name}: expected a path, found an empty string.")
     path = Path(os.path.expanduser(os.path.expandvars(text))).absolute()
     if refusal := installed.refusal(path):
         raise InputError(f"{host.name}: pve_install_{name}: {refusal}.")

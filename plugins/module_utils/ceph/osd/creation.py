@@ -219,7 +219,7 @@ class Creation(OsdPlan):
                 self.refuse(where, f"{problem}.")
                 continue
             if disk.path in seen:
-                self.refuse(where, f"{disk.path} is also the {seen[disk.path]}.")
+                self.refuse(where, f"{disk.path} is already used as {seen[disk.path]}. Choose another disk.")
             seen |= dict.fromkeys((one.path for one in (disk, *self.disks.other_paths(disk))), f"{kind}_device")
             if self._usable(disk, interrupted):
                 continue

@@ -228,7 +228,7 @@ class OsdRun:
         left = self._awaited(plan.steps)
         if other := [step for step in left if not isinstance(step, Configure)]:
             names = "; ".join(f"{step.where}: {step.action}" for step in other)
-            raise ProxmoxError(f"Steps are left after the run: {names}.", hint="Run it again.")
+            raise ProxmoxError(f"These changes were not completed: {names}.", hint="Run it again.")
         return left
 
     def _remove_marks(self) -> None:

@@ -123,7 +123,7 @@ def test_two_paths_are_one_disk(world, held):
 def test_db_and_wal_on_two_paths_of_one_disk_are_refused(world):
     first, second = two_paths(world, b"", held=False)
     entry = {"device": world.disk("sdc"), "db_device": first, "wal_device": second}
-    assert "/dev/sdb is also the db_device" in world.run(entry, check=True)["msg"]
+    assert "/dev/sdb is already used as db_device" in world.run(entry, check=True)["msg"]
 
 
 def test_copy_on_a_disk_with_the_same_wwid_is_still_refused(world):

@@ -78,7 +78,9 @@ def test_it_is_recognized():
     assert plan(api, FakeDisks(with_btrfs(A), with_btrfs(B)), MIRROR).missing == []
     # with a dead disk
     assert plan(api, FakeDisks(with_btrfs(A)), MIRROR).missing == []
-    with pytest.raises(InputError, match=r"already exists on /dev/disk/by-id/ata-A, not on /dev/disk/by-id/ata-B"):
+    with pytest.raises(
+        InputError, match=r"already exists on /dev/disk/by-id/ata-A, but the inventory lists /dev/disk/by-id/ata-B"
+    ):
         plan(api, FakeDisks(with_btrfs(A), disk(B)), MIRROR)
     [storage] = MIRROR
     assert storage.definition["type"] == "btrfs"

@@ -103,7 +103,7 @@ def test_everything_that_stands_against_it_is_told_at_once():
         plan(api, disks, wanted(*config))
     assert error.value.fields["problems"] == [
         f"config[store1].devices: {A} is not empty: /dev/sdb1: mounted on /srv. This module never wipes a disk",
-        f"config[other].devices: already exists on {B}, not on /dev/disk/by-id/ata-Y",
+        f"config[other].devices: the storage already exists on {B}, but the inventory lists /dev/disk/by-id/ata-Y",
         f"config[third].devices: {C} is not empty: cannot be read. This module never wipes a disk",
         "config[fourth].devices: no disk /dev/disk/by-id/ata-Z. Empty disks: none",
     ]
