@@ -35,6 +35,8 @@ class Machine:
         self.uuid = str(uuid.uuid5(uuid.NAMESPACE_DNS, serial))
         self.macs: list[str] = []
         self.running = False
+        # The BMC has reported that since it has turned the machine on
+        self.seen_running = threading.Event()
         self.next_boot: str | None = None
         self.image: str | None = None
 
@@ -64,7 +66,11 @@ class Driver(AbstractSystemsDriver):
         return self.machines[identity].serial
 
     def get_power_state(self, identity: str) -> str:
-        return "On" if self.machines[identity].running else "Off"
+        machine = self.machines[identity]
+        if not machine.running:
+            return "Off"
+        machine.seen_running.set()
+        return "On"
 
     def set_power_state(self, identity: str, state: str) -> None:
         machine = self.machines[identity]
@@ -74,6 +80,7 @@ class Driver(AbstractSystemsDriver):
         elif state == "On" and not machine.running:
             device, machine.next_boot = machine.next_boot or "Hdd", None
             machine.running = True
+            machine.seen_running.clear()
             machine.boot(device, machine.image)
 
     def get_nics(self, identity: str) -> list[dict[str, str]]:

@@ -66,6 +66,9 @@ class Machine(redfish.Machine):
             if self.stops != "installation" and installer.report(answer) == 200:
                 assert answer["global"]["reboot-mode"] == "power-off"
                 self.installed = answer
+                # A real installation takes minutes, so whoever has turned the machine on always sees it running
+                if self.running:
+                    self.seen_running.wait()
                 self.running = False
 
 
