@@ -123,13 +123,12 @@ def test_refusals_and_check_mode_leave_ceph_alone(made: Ceph):
     assert ["pacific" in text for text in made.json("versions")["overall"]] == [True]
 
 
-def test_killed_runs_are_completed(made: Ceph):
+def test_a_killed_run_is_completed(made: Ceph):
     made.everywhere("sources", lambda node: offer_reef(made, node), [*made.nodes, "s3"])
     made.run(
         "pve1", "cat > /root/client.py; touch /root/client.log; systemd-run -u client python3 /root/client.py", CLIENT
     )
-    for kind in ("mon", "osd", "mds"):
-        kill_at(made, kind)
+    kill_at(made, "osd")
     made.site.converge(*to("reef"), playbook="ceph_upgrade.yml")
     filesystem = made.json("fs", "get", "cephfs")["mdsmap"]
     assert (filesystem["max_mds"], filesystem["flags_state"]["allow_standby_replay"]) == (2, True)

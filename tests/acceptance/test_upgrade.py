@@ -1,20 +1,17 @@
-"""Rolling upgrades of a cluster with Ceph, HA and guests: as a whole, killed, and with a node that loses its power."""
+"""A rolling upgrade with Ceph, HA and guests, and its refusal. The simulation has the kills and the other faults."""
 
 from __future__ import annotations
 
 import contextlib
 import json
-import random
 import subprocess
 import sys
 import threading
-import time
 from collections.abc import Iterator
 from pathlib import Path
 
 import builds
 import pytest
-from pve_rehearsal.rack import processes
 from pve_rehearsal.rack.errors import RackError
 from site_under_test import Rack, Site
 from watch_under_test import Watch, watched
@@ -26,9 +23,6 @@ BUILD = builds.CEPH
 RULES = json.dumps({"pve_upgrade_guests": {"gpu": "keep", "build": "migrate", "*": "interrupt"}})
 MACHINES = (110, 130, 131, 132, 140)
 CONTAINERS = (120, 121, 122, 123, 124, 125)
-KILLS = 20
-# A run whose node has no power would wait for 10 or 15 minutes
-IMPATIENT = json.dumps({"pve_upgrade_patience": 180, "pve_upgrade_reboot_timeout": 180})
 # dns1 and dns2 share it
 SHARED = "10.99.0.110"
 # Old versions of a package, and of a kernel, whose upgrade requires a reboot
@@ -198,145 +192,11 @@ def test_guests_keep_running(made: Site, home: dict[int, tuple[str, str, str]], 
     assert 0 < heartbeats < len(watch.services.received("heartbeat"))
 
 
-def is_up(made: Site, node: str) -> bool:
-    """A node that shuts down still answers on ssh, and upgrade.yml refuses it."""
-    with contextlib.suppress(RackError):
-        state = made.rack.exec(node, ["systemctl", "is-system-running"], capture_output=True, text=True).stdout
-        return state.strip() in ("starting", "running", "degraded") and made.rack.ssh_answers(node)
-    return False
-
-
-def test_killed_runs_are_continued(made: Site, home: dict[int, tuple[str, str, str]]):
-    outdate(made)
-    # The modules of both live on, and the second one waits for the lock, as the next run does
-    for at in ("Move the guests to other nodes", "Lock the cluster"):
-        with made.running("-e", RULES, playbook="upgrade.yml") as running:
-            running.until_task(at)
-            assert not running.ends_within(3)
-    for moment in [random.uniform(8, 60) for _number in range(KILLS)]:
-        task = made.kill_after(moment, "-e", RULES, playbook="upgrade.yml")
-        print(f"killed after {moment:.1f} s at: {task}")
-        processes.wait_until(
-            lambda: all(is_up(made, node) for node in made.nodes), 300, "a reboot has ended", interval=1
-        )
-        if task is None:
-            # it was complete
-            outdate(made)
-    finish(made, home)
-
-
-# What stands against the upgrade of a node: how to bring it about, how to end it, and what the run names
-MEMORY = (
-    "vm=/nodes/$(hostname)/qemu/130; pvesh set $vm/config --memory {};"
-    " pvesh create $vm/status/stop; pvesh create $vm/status/start"
-)
-GATES = {
-    "no memory": (MEMORY.format(4000000), MEMORY.format(1024), ["memory", "130"]),
-    "Ceph is degraded": ("systemctl stop ceph-osd.target", "systemctl start ceph-osd.target", ["OSD_DOWN"]),
-    "a task is running": (
-        "pvesh create /nodes/$(hostname)/qemu/130/snapshot --snapname before > /dev/null 2>&1 &"
-        " timeout 20 sh -c 'until pkill -STOP -f [p]vestandin.worker; do sleep 0.01; done'",
-        "pkill -CONT -f [p]vestandin.worker",
-        ["qmsnapshot 130"],
-    ),
-    "a repository is down": (
-        "echo 'deb http://10.99.0.1:9/debian trixie main' > /etc/apt/sources.list.d/down.list",
-        "rm /etc/apt/sources.list.d/down.list",
-        ["10.99.0.1:9"],
-    ),
-}
-
-
-@pytest.mark.parametrize("cause", GATES)
-def test_nothing_happens_before_all_gates_are_open(made: Site, home: dict[int, tuple[str, str, str]], cause: str):
+def test_nothing_happens_while_ceph_is_degraded(made: Site, home: dict[int, tuple[str, str, str]]):
     node = home[130][0]
-    begin, end, names = GATES[cause]
     outdate(made)
-    made.run(node, ["sh", "-ec", begin])
-    try:
-        run = made.play("-e", RULES, "-e", "pve_upgrade_patience=10", "--limit", node, playbook="upgrade.yml")
-    finally:
-        made.run(node, ["sh", "-ec", end])
-    run.assert_refused(*names)
+    made.run(node, ["systemctl", "stop", "ceph-osd.target"])
+    run = made.play("-e", RULES, "-e", "pve_upgrade_patience=10", "--limit", node, playbook="upgrade.yml")
+    run.assert_refused("OSD_DOWN")
     assert_unchanged(run)
     assert guests(made) == home
-
-
-def test_a_node_that_is_off_ends_the_run(made: Site, home: dict[int, tuple[str, str, str]]):
-    made.rack.cut("pve3")
-    run = made.play("-e", RULES, playbook="upgrade.yml")
-    revive(made, "pve3", home)
-    assert run.code != 0 and run.recap["pve3"]["unreachable"], run.output
-    assert_unchanged(run)
-
-
-def test_a_migration_is_refused(made: Site, home: dict[int, tuple[str, str, str]]):
-    """The drain is undone."""
-    made.rack.fault(home[130][0], "task-fail", "qmigrate", message="no such CPU")
-    run = made.play("-e", RULES, "--limit", home[130][0], playbook="upgrade.yml")
-    run.assert_refused("no such CPU")
-    processes.wait_until(lambda: guests(made) == home, 120, "all guests are where they belong", interval=1)
-
-
-def revive(made: Site, node: str, home: dict[int, tuple[str, str, str]]) -> None:
-    """What an administrator does after a power cut: containers and HA guests start by themselves, the other VMs do not."""
-    made.rack.start(node)
-    quorum = "until stat -c %A /etc/pve/local | grep -q '^.rw'; do sleep 1; done"
-    made.run(node, ["timeout", "120", "sh", "-c", quorum])
-    found = guests(made)
-    for vmid in MACHINES[1:]:
-        if home[vmid][1] == "running" != found[vmid][1]:
-            made.run("pve1", ["pvesh", "create", f"/nodes/{found[vmid][0]}/qemu/{vmid}/status/start"])
-
-
-def test_nodes_lose_their_power(made: Site, home: dict[int, tuple[str, str, str]]):
-    """The first node is being upgraded."""
-    for node, task in (
-        ("pve1", "Upgrade all packages"),
-        ("pve2", "Move the guests to other nodes"),
-        ("pve2", "Bring the guests back"),
-    ):
-        outdate(made)
-        with made.running("-e", RULES, "-e", IMPATIENT, playbook="upgrade.yml", timeout=1800) as running:
-            running.until_task(task)
-            time.sleep(random.uniform(0, 5))
-            made.rack.cut(node)
-            run = running.result(900)
-        print(f"{node} was cut at: {task}; the run ended with {run.code}")
-        revive(made, node, home)
-    finish(made, home)
-
-
-def online(made: Site) -> list[str]:
-    rows = json.loads(made.run("pve1", ["pvesh", "get", "/cluster/status", "--output-format", "json"]))
-    return [row["name"] for row in rows if row["type"] == "node" and row.get("online")]
-
-
-def osds_up(made: Site) -> int:
-    return json.loads(made.run("pve1", ["ceph", "osd", "stat", "--format", "json"]))["num_up_osds"]
-
-
-def test_a_dead_node_with_ceph_is_replaced(made: Site, home: dict[int, tuple[str, str, str]]):
-    """Its guests are recovered, and the new machine has its name."""
-    osds = json.loads(made.run("pve1", ["ceph", "osd", "ls", "--format", "json"]))
-    lost = [vmid for vmid, (node, _state, _tags) in guests(made).items() if node == "pve3"]
-    made.rack.cut("pve3")
-    processes.wait_until(lambda: "pve3" not in online(made), 120, "pve3 is offline", interval=1)
-    processes.wait_until(
-        lambda: osds_up(made) == len(osds) - 2, 180, "Ceph has noticed that its OSDs are down", interval=1
-    )
-    refused = made.module("pve1", "node_remove", name="pve3")
-    assert refused["failed"] and "osd." in refused["msg"], refused
-    refused = made.module("pve1", "node_remove", name="pve3", ceph=True, recover=lost)
-    assert refused["failed"] and "hostpci0" in refused["msg"], refused
-    assert json.loads(made.run("pve1", ["ceph", "osd", "ls", "--format", "json"])) == osds
-    # as the refusal advises
-    config = "/etc/pve/nodes/pve3/qemu-server/140.conf"
-    made.run("pve1", ["sh", "-ec", f"cp {config} /root; grep -v ^hostpci0 /root/140.conf > {config}"])
-    removed = made.module("pve1", "node_remove", name="pve3", ceph=True, recover=lost)
-    assert removed["changed"] and not removed["failed"], removed
-    made.rack.replace("pve3")
-    made.converge()
-    assert json.loads(made.run("pve3", ["ceph", "osd", "ls", "--format", "json"])) == osds
-    assert guests(made).keys() == home.keys()
-    assert_unchanged(made.converge())
