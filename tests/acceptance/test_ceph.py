@@ -1,209 +1,354 @@
-"""Hyper-converged Ceph by site.yml, with real daemons: the whole of it, drift, a swapped disk, used disks, a dead monitor.
+"""Ceph's modules on real daemons: pools, rules and settings, the removal of OSDs with data, and S3.
 
-Kills on the way are in test_ceph_kills. What is expected is read from the rack's inventory, so that the demo and these
-tests cannot differ.
+The tests build on each other. The Molecule scenarios deploy Ceph with site.yml.
 """
 
 from __future__ import annotations
 
-import base64
 import json
 import os
-import re
+import subprocess
+import sys
+from collections.abc import Mapping
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 import builds
 import pytest
-from ceph_under_test import Ceph, disks_of, machines, osds, unchanged, wait_for, whole, wishes, write_objects
-from pve_rehearsal.rack import contents
-from pve_rehearsal.rack.rack import Rack
-from site_under_test import Run, Site, difference
-from watching import returned
+import selfsigned
+from ceph_under_test import Ceph, osds, wait_for
+from cluster_under_test import extra
+from contracts_on_rack import assert_contracts
+from site_under_test import ROOT, Rack, Run, Site
 
-BUILD = builds.CEPH
-RELEASE = os.environ.get("RACK_RELEASE", "trixie")
-WATCHED = ("/etc", "/usr/bin", "/var/lib/dpkg", "/var/lib/ceph")
-SPARE = "/dev/sdd"
-HASH = f"head -c 16M {SPARE} | sha256sum; tail -c 16M {SPARE} | sha256sum"
+BUILD = builds.CLUSTER
+NO_POOLS = {"pve_ceph_pools": [], "pve_ceph_filesystems": [], "pve_ceph_mds": []}
+OBJECTS, S3_OBJECTS = 300, 200
+ADDRESS = "10.99.0.100"
+CREDENTIALS = "/etc/pve/priv/s3-backup"
+CLIENT = Path(__file__).with_name("s3_client.py")
+WRITE = f"""
+import rados
+with rados.Rados(conffile="") as cluster, cluster.open_ioctx("data") as pool:
+    for number in range({OBJECTS}):
+        pool.write_full(f"object-{{number}}", b"%8d" % number * 8192)
+"""
+READ = f"""
+import rados
+with rados.Rados(conffile="", conf={{"rados_osd_op_timeout": "60"}}) as cluster, cluster.open_ioctx("data") as pool:
+    print(sum(pool.read(f"object-{{number}}", 65536) == b"%8d" % number * 8192 for number in range({OBJECTS})))
+"""
+
+
+@pytest.fixture(name="running", scope="module")
+def fixture_running(rack: Rack) -> Ceph:
+    made = Ceph(Site(rack))
+    made.site.converge(*extra(NO_POOLS), playbook="ceph.yml")
+    for node in made.nodes[:2]:
+        made.run(node, "pveceph mds create")
+    return made
+
+
+# -- pools, rules and settings
+
+
+def call(running: Ceph, module: str, check: bool = False, **arguments: Any) -> dict[str, Any]:
+    return running.site.module(running.nodes[0], module, check=check, **arguments)
+
+
+def converge(running: Ceph, module: str, **arguments: Any) -> dict[str, Any]:
+    """Predicted, done, and then nothing left to do."""
+    predicted = call(running, module, check=True, **arguments)
+    done = call(running, module, **arguments)
+    assert not done["failed"], done
+    # the pools of this test mix device classes, and have min_size 1 for a while
+    expected = ("autoscaler skips", "].min_size: with 1")
+    assert all(any(text in one for text in expected) for one in done["warnings"]), done
+    assert [predicted["changed"], predicted["changes"]] == [True, done["changes"]]
+    again = call(running, module, **arguments)
+    assert [again["failed"], again.get("changed")] == [False, False], again
+    return done
+
+
+def refused(running: Ceph, module: str, *names: str, **arguments: Any) -> None:
+    """The module fails and names these things. What it gathers stays the same."""
+    before = gathered(running, module)
+    result = call(running, module, **arguments)
+    assert result["failed"], result
+    assert all(name in result["msg"] for name in names), result
+    after = gathered(running, module)
+    # the autoscaler changes the number by itself
+    assert [{**one, "pg_num": None} for one in after] == [{**one, "pg_num": None} for one in before]
+
+
+def gathered(running: Ceph, module: str) -> list[dict[str, Any]]:
+    return call(running, module, state="gathered")["gathered"]
+
+
+def device_class(running: Ceph) -> str:
+    return str(running.json("osd", "crush", "class", "ls")[0])
+
+
+def test_rules(running: Ceph):
+    running.run(running.nodes[0], "ceph osd erasure-code-profile set p k=2 m=1 crush-failure-domain=osd")
+    config = [
+        {"name": "by_class", "type": "replicated", "device_class": device_class(running)},
+        {"name": "by_osd", "type": "replicated", "failure_domain": "osd"},
+        {"name": "coded", "type": "erasure", "profile": "p"},
+    ]
+    converge(running, "ceph_crush_rule", config=config)
+    converge(running, "ceph_crush_rule", config=[{"name": "by_osd", "failure_domain": "host", "recreate": True}])
+    config = [{"name": "x", "type": "replicated", "device_class": "floppy"}]
+    refused(running, "ceph_crush_rule", "floppy", config=config)
+    converge(running, "ceph_crush_rule", config=[{"name": "coded"}, {"name": "by_osd"}], state="deleted")
+
+
+def test_pools(running: Ceph):
+    config = [
+        {"name": "vm", "size": 3, "min_size": 2, "pg_num": 16, "target_size": "1G", "add_storages": True},
+        {"name": "auto", "pg_num": 8, "pg_autoscale_mode": "on", "target_size_ratio": 0.2, "crush_rule": "by_class"},
+        {"name": "ec", "pg_num": 16, "erasure_coding": {"k": 2, "m": 1}},
+    ]
+    done = converge(running, "ceph_pool", config=config)
+    assert [change["item"] for change in done["changes"]] == ["vm", "auto", "ec"]
+    storages = running.run(running.nodes[0], "cat /etc/pve/storage.cfg")
+    assert "rbd: vm" in storages
+    assert "data-pool ec-data" in storages
+    running.settle()
+    # shown, and put right
+    running.run(running.nodes[0], "ceph osd pool set vm size 2; ceph osd pool set ec-data pg_num 32")
+    drift = call(running, "ceph_pool", check=True, config=config)
+    assert [(change["item"], change["set"]) for change in drift["changes"]] == [("vm", ["size"]), ("ec", ["pg_num"])]
+    converge(running, "ceph_pool", config=config)
+    found = {pool["pool_name"]: pool for pool in running.json("osd", "dump")["pools"]}
+    assert (found["vm"]["size"], found["vm"]["min_size"]) == (3, 2)
+
+
+def test_settings(running: Ceph):
+    config = [
+        {"who": "osd", "name": "osd_memory_target", "value": "1G"},
+        {"who": f"osd/class:{device_class(running)}", "name": "osd_max_backfills", "value": 2},
+        {"who": "global", "name": "mon_allow_pool_size_one", "value": "yes"},
+        {"who": "mgr", "name": "target_max_misplaced_ratio", "value": 0.08},
+        {"who": "client.rgw", "name": "rgw_keystone_admin_password", "secret_value": "not-for-logs"},
+        {"who": "mgr", "name": "mgr_tick_period", "value": "3s"},
+    ]
+    done = converge(running, "ceph_config", config=config)
+    assert "not-for-logs" not in json.dumps(done).replace('"secret_value": "not-for-logs"', "")
+    dump = {row["name"]: row["value"] for row in running.json("config", "dump")}
+    assert dump["rgw_keystone_admin_password"] == "not-for-logs"
+    assert [dump["osd_memory_target"], dump["target_max_misplaced_ratio"]] == ["1073741824", "0.080000"]
+    running.run(running.nodes[0], "ceph config set osd osd_memory_target 2G")
+    drift = call(running, "ceph_config", check=True, config=config)
+    assert [change["item"] for change in drift["changes"]] == ["osd osd_memory_target"]
+    converge(running, "ceph_config", config=config)
+    for who, name, value, option in (
+        ("osd", "osd_memory_targt", 1, "name"),
+        ("mon", "mon_osd_nearfull_ratio", 0.8, "name"),
+        ("osd", "osd_memory_target", "1M", "value"),
+    ):
+        result = call(running, "ceph_config", config=[{"who": who, "name": name, "value": value}])
+        assert result["failed"] and f"config[{who} {name}].{option}" in result["msg"], result
+    converge(running, "ceph_config", config=[config[2], config[4], config[5]], state="deleted")
+
+
+def test_a_file_system(running: Ceph):
+    converge(running, "ceph_pool", config=[{"name": "wide", "pg_num": 8, "application": "cephfs"}])
+    converge(running, "ceph_fs", config=[{"name": "cephfs", "pg_num": 16, "data_pools": ["wide"]}])
+    states = [mds["state"] for mds in running.json("fs", "dump")["filesystems"][0]["mdsmap"]["info"].values()]
+    assert states == ["up:active"]
+    refused(running, "ceph_pool", "wide", "cephfs", config=[{"name": "wide"}], state="deleted", allow_remove=["wide"])
+
+
+def test_removal(running: Ceph):
+    for state, config in (("deleted", [{"name": "vm"}]), ("overridden", [])):
+        refused(running, "ceph_pool", "allow_remove", "vm", config=config, state=state)
+    running.run(running.nodes[0], "rbd create vm/vm-100-disk-0 --size 1M")
+    refused(running, "ceph_pool", "storage 'vm'", config=[{"name": "vm"}], state="deleted", allow_remove=["vm"])
+    assert running.run(running.nodes[0], "rbd ls vm").split() == ["vm-100-disk-0"]
+    running.run(running.nodes[0], "rbd rm vm/vm-100-disk-0 --no-progress")
+    names = ["vm", "ec", "auto"]
+    arguments = {"config": [{"name": name} for name in names], "state": "deleted", "allow_remove": names}
+    assert call(running, "ceph_pool", **arguments)["changed"]
+    assert call(running, "ceph_pool", **arguments)["changed"] is False
+    assert "rbd:" not in running.run(running.nodes[0], "cat /etc/pve/storage.cfg")
+    assert "pve_ec_ec" not in running.json("osd", "erasure-code-profile", "ls")
+    assert "ec-data" not in running.json("osd", "crush", "rule", "ls")
+    gone = {"config": [{"name": "cephfs"}], "state": "deleted", "allow_remove": ["cephfs"]}
+    assert call(running, "ceph_fs", **gone)["changed"]
+    assert call(running, "ceph_fs", **gone)["changed"] is False
+    assert running.json("osd", "pool", "ls") == [".mgr"]
+
+
+def test_the_full_ratios_are_set_and_restored(running: Ceph):
+    def read() -> list[float]:
+        osd_map = running.json("osd", "dump")
+        return [round(osd_map[f"{name}_ratio"], 4) for name in wanted]
+
+    wanted = {"nearfull": 0.6, "backfillfull": 0.7, "full": 0.8}
+    config = [{"who": "global", "name": f"mon_osd_{name}_ratio", "value": value} for name, value in wanted.items()]
+    assert running.site.module("pve1", "ceph_config", check=True, config=config)["changed"]
+    assert running.site.module("pve1", "ceph_config", config=config[2:])["failed"], "below the other two"
+    assert read() == [0.85, 0.9, 0.95]
+    running.site.converge(*extra({**NO_POOLS, "pve_ceph_settings": config}), playbook="ceph.yml")
+    assert read() == [0.6, 0.7, 0.8]
+    assert running.site.module("pve1", "ceph_config", config=config)["changed"] is False
+    gathered = running.site.module("pve1", "ceph_config", state="gathered")["gathered"]
+    assert {"who": "global", "name": "mon_osd_full_ratio", "value": "0.800000"} in gathered
+    assert not running.site.module("pve1", "ceph_config", config=config, state="deleted")["failed"]
+    assert read() == [0.85, 0.9, 0.95]
+
+
+# -- OSDs
+
+
+def fill(made: Ceph) -> None:
+    made.run(
+        "pve1", "ceph osd pool create data 32 32 --autoscale-mode off; ceph osd pool application enable data rados"
+    )
+    # with a short log, Ceph has to backfill, as in a cluster that has been in use
+    for name in ("osd_min_pg_log_entries", "osd_max_pg_log_entries", "osd_pg_log_trim_min"):
+        made.run("pve1", f"ceph config set osd {name} 1")
+    wait_for(lambda: made.json("status")["pgmap"]["num_pgs"] >= 32, "the new pool", 120)
+    made.site.run("pve1", ["python3", "-c", WRITE])
+    made.settle()
+
+
+def remove(made: Ceph, seconds: int) -> subprocess.CompletedProcess[str]:
+    """The OSD on the first disk of each host."""
+    options = {"config": [{"device": "{{ rack_disks[0] }}"}], "state": "absent", "cleanup": True}
+    arguments = json.dumps({**options, "drain_timeout": seconds})
+    return subprocess.run(
+        ["ansible", "-i", "inventories/rack", "pve", "-m", "baremetal.proxmox.ceph_osd", "-a", arguments],
+        cwd=ROOT,
+        env={**os.environ, "RACK_NAME": made.site.rack.name},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+
+
+def test_osds_are_destroyed_only_after_their_data_has_moved(running: Ceph):
+    """One of each host, at the same time."""
+    fill(running)
+    before = [row["uuid"] for row in osds(running)]
+    running.run("pve1", "ceph osd set nobackfill; ceph osd set norecover")
+    paused = remove(running, 40)
+    print(paused.stdout)
+    assert paused.returncode != 0
+    assert [(row["uuid"], row["up"]) for row in osds(running)] == [(one, 1) for one in before]
+    assert sum(not row["in"] for row in osds(running)) == 3
+
+    running.run("pve1", "ceph osd unset nobackfill; ceph osd unset norecover")
+    finished = remove(running, 900)
+    assert finished.returncode == 0, finished.stdout
+    assert [(row["up"], row["in"]) for row in osds(running)] == [(1, 1)] * 3
+    assert int(running.site.run("pve1", ["python3", "-c", READ])) == OBJECTS
+
+
+# -- S3
+
+
+@dataclass
+class Gateways:
+    """C(variables): the file with those of the gateways; C(certificate): what clients trust."""
+
+    ceph: Ceph
+    variables: Path
+    certificate: Path
+
+    def converge(self, *arguments: str) -> Run:
+        return self.ceph.site.converge("-e", f"@{self.variables}", *arguments, playbook="ceph.yml")
+
+    @property
+    def keys(self) -> Mapping[str, str]:
+        lines = self.ceph.run("pve3", f"cat {CREDENTIALS}").splitlines()
+        return dict(line.split(" = ") for line in lines if " = " in line)
+
+    @property
+    def owner(self) -> str:
+        """The machine that has the shared address."""
+        (machine,) = [one for one in self.ceph.nodes if self.owns(one)]
+        return machine
+
+    def owns(self, machine: str) -> bool:
+        return f" {ADDRESS}/" in self.ceph.run(machine, "ip -4 address")
+
+    def client(self, *, write: bool, prefix: str = "object", objects: int = S3_OBJECTS) -> subprocess.Popen[str]:
+        """A client that tells each object."""
+        given = {
+            "options": {"endpoint_url": f"https://{ADDRESS}:7480", **self.keys},
+            "ca": str(self.certificate),
+            "bucket": "backup",
+            "prefix": prefix,
+            "objects": objects,
+            "write": write,
+        }
+        namespace = self.ceph.site.rack.check_network()
+        command = ["nsenter", f"--net={namespace}", sys.executable, str(CLIENT)]
+        process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        assert process.stdin
+        with process.stdin as stdin:
+            json.dump(given, stdin)
+        return process
+
+    def transfer(self, **what: Any) -> None:
+        process = self.client(**what)
+        assert process.stdout
+        lines = process.stdout.read().splitlines()
+        assert (process.wait(), len(lines)) == (0, what.get("objects", S3_OBJECTS))
 
 
 @pytest.fixture(name="made", scope="module")
-def fixture_made(rack: Rack) -> Ceph:
-    return Ceph(Site(rack, skip="guest"))
+def fixture_made(running: Ceph, tmp_path_factory: pytest.TempPathFactory) -> Gateways:
+    """The same run gives the emptied disks new OSDs."""
+    folder = tmp_path_factory.mktemp("rgw")
+    certificate, key, variables = folder / "s3.pem", folder / "s3.key", folder / "rgw.json"
+    selfsigned.make(certificate, key, subject="/CN=s3", address=ADDRESS)
+    given = {
+        **NO_POOLS,
+        "pve_ceph_rgw": ["pve1", "pve2"],
+        "pve_ceph_rgw_address": ADDRESS,
+        "pve_ceph_rgw_certificate": certificate.read_text(),
+        "pve_ceph_rgw_key": key.read_text(),
+        "pve_ceph_rgw_users": [{"name": "backup", "quota": "2G", "secret_file": CREDENTIALS}],
+        "pve_ceph_rgw_buckets": [{"name": "backup", "owner": "backup"}],
+    }
+    variables.write_text(json.dumps(given))
+    made = Gateways(running, variables, certificate)
+    made.converge()
+    assert len(osds(running)) == 6
+    return made
 
 
-def test_check_mode_writes_nothing_on_bare_machines():
-    """First: one rack at a time."""
-    with machines("ceph", RELEASE) as fresh:
-        before = {node: fresh.site.snapshot(node, *WATCHED) for node in fresh.nodes}
-        run = fresh.site.converge("--check", "--diff")
-        assert all(changed > 0 for changed in run.changed.values()), run.output
-        for node in fresh.nodes:
-            assert difference(before[node], fresh.site.snapshot(node, *WATCHED)) == {}
+def test_the_fake_agrees_with_radosgw_admin(made: Gateways):
+    assert_contracts(made.ceph.site.rack, "rgw")
 
 
-def again(made: Ceph, *arguments: str) -> Run:
-    """The phase of Ceph, which must succeed."""
-    return made.site.converge(*arguments, playbook="ceph.yml")
+def test_objects_survive_the_loss_of_a_gateway(made: Gateways):
+    """The machine with the shared address is cut off while a client writes."""
+    first = made.owner
+    writer = made.client(write=True)
+    assert writer.stdout
+    for _number in range(S3_OBJECTS // 4):
+        writer.stdout.readline()
+    made.ceph.site.rack.cut(first)
+    rest = writer.stdout.read().splitlines()
+    assert (writer.wait(), len(rest)) == (0, S3_OBJECTS - S3_OBJECTS // 4)
+    made.transfer(write=False)
+    made.ceph.site.rack.start(first)
+    made.ceph.settle()
+    made.transfer(write=False)
+    assert made.owner != first
 
 
-def test_a_whole_ceph(made: Ceph):
-    made.settle()
-    whole(made)
-    assert len(osds(made)) == 6
-    assert any("erasure_coding" in wish for wish in wishes(made, "pve_ceph_pools"))
-    for node in made.nodes:
-        rows = [line.split() for line in made.run(node, "pvesm status").splitlines()[1:]]
-        kinds = {row[1] for row in rows}
-        assert {"rbd", "cephfs"} <= kinds, rows
-        assert all(row[2] == "active" for row in rows if row[1] in ("rbd", "cephfs")), (node, rows)
-
-
-def test_the_second_run_changes_nothing(made: Ceph):
-    run = made.site.converge("--check", "--diff")
-    assert run.changed == dict.fromkeys(made.nodes, 0), run.output
-    unchanged(made, "site.yml")
-
-
-# -- drift
-
-
-def test_drift_is_shown_and_repaired(made: Ceph):
-    """What was changed by hand: a pool's size, a flag that the inventory rules, a key of the configuration."""
-    pool = next(wish["name"] for wish in wishes(made, "pve_ceph_pools") if "erasure_coding" not in wish)
-    config = next(iter(wishes(made, "pve_ceph_settings")))
-    flag, wanted = next(iter(made.variables(made.nodes[0])["pve_ceph_flags"].items()))
-    value = made.run("pve1", f"ceph config get {config['who']} {config['name']}").strip()
-    made.run("pve1", f"ceph osd pool set {pool} size 2")
-    made.run("pve1", f"ceph osd {'unset' if wanted else 'set'} {flag}")
-    made.run("pve1", f"ceph config rm {config['who']} {config['name']}")
-    run = again(made, "--check", "--diff", "-v")
-    diffs = re.sub(r"^(?:ok|changed|skipping): .*\n", "", run.output, flags=re.MULTILINE)
-    drifted = (config["name"], pool, flag)
-    for word in map(re.escape, drifted):
-        assert re.search(rf"^[-+].*{word}|{word}.*\n(?:.*\n){{0,30}}[-+] ", diffs, re.MULTILINE), run.output
-    predicted = returned(run, "done")
-    assert [[word in line for line in predicted].count(True) for word in drifted] == [1, 1, 1], predicted
-    assert len(predicted) == len(drifted), predicted
-    assert made.json("osd", "pool", "get", pool, "size")["size"] == 2, "check mode has changed it"
-    assert returned(again(made, "-v"), "done") == predicted
-    assert made.json("osd", "pool", "get", pool, "size")["size"] == 3
-    assert made.run("pve1", f"ceph config get {config['who']} {config['name']}").strip() == value
-    assert (flag in made.json("osd", "dump")["flags"].split(",")) is wanted
-    made.settle()
-    unchanged(made)
-
-
-# -- data
-
-
-def at_node(made: Ceph, node: str, disks: list[dict[str, Any]], tmp_path: Path) -> list[str]:
-    """Extra variables that give one machine other disks, the others those of the inventory."""
-    table = {name: disks_of(made, name) for name in made.nodes} | {node: disks}
-    text = json.dumps({"disks_of_test": table, "pve_ceph_osds": "{{ disks_of_test[inventory_hostname] }}"})
-    file = tmp_path / "disks.json"
-    file.write_text(text)
-    return ["-e", f"@{file}"]
-
-
-def test_a_swapped_disk(made: Ceph, tmp_path: Path):
-    check = write_objects(made)
-    node = "pve2"
-    mine = disks_of(made, node)
-    device = made.run(node, f"readlink -f {mine[0]['device']}").strip()
-    numbers = [row["id"] for row in made.json("osd", "metadata") if row["hostname"] == node]
-    dead = next(n for n in numbers if made.run(node, f"readlink -f /var/lib/ceph/osd/ceph-{n}/block").strip() == device)
-    others = {row["osd"]: row["uuid"] for row in osds(made) if row["osd"] != dead}
-    # The disk dies with its daemon, and an empty one takes its place
-    made.run(node, f"systemctl kill -s KILL ceph-osd@{dead}; systemctl stop ceph-osd@{dead}")
-    made.run(node, f"rm -rf /var/lib/ceph/osd/ceph-{dead}; blkdiscard --force {device}; wipefs -a {device}")
-    wait_for(lambda: not next(row["up"] for row in osds(made) if row["osd"] == dead), "the end of the OSD", 120)
-    made.run("pve1", check)
-    disks = [{**mine[0], "replaces": [dead]}, *mine[1:]]
-    run = again(made, *at_node(made, node, disks, tmp_path))
-    assert run.changed[node] > 0, run.output
-    made.settle(seconds=300)
-    assert {row["osd"]: row["uuid"] for row in osds(made) if row["osd"] in others} == others, "another OSD was touched"
-    whole(made)
-    made.run("pve1", check)
-    unchanged(made)
-
-
-# -- used disks
-
-
-def physical_volume(tmp_path: Path) -> str:
-    """The beginning of one, in base64: a container has no device mapper for pvcreate."""
-    file = tmp_path / "volume"
-    file.write_bytes(bytes(8192))
-    contents.lvm(file, 2**30)
-    return base64.b64encode(file.read_bytes()).decode()
-
-
-USES = {
-    "ext4": f"mkfs.ext4 -q {SPARE}",
-    "mounted": f"mkfs.ext4 -q {SPARE} && mkdir -p /mnt/spare && mount -o ro,noload {SPARE} /mnt/spare",
-    "LVM": f"base64 -d | dd of={SPARE} conv=notrunc status=none",
-    "OSD": f"dd if=DATA of={SPARE} bs=1M count=16 status=none",
-}
-# what the refusal names
-FOUND = {"ext4": "ext4", "mounted": "/mnt/spare", "LVM": "LVM", "OSD": "osd."}
-
-
-# what may be wiped with consent is in test_a_disk_is_wiped_with_consent
-@pytest.mark.parametrize(("use", "wipe"), [*((use, False) for use in USES), ("mounted", True), ("OSD", True)])
-def test_a_used_disk_is_refused(made: Ceph, tmp_path: Path, use: str, wipe: bool):
-    """By name, bytes unchanged. With consent, what is mounted or belongs to another OSD is refused all the same."""
-    node = "pve3"
-    mine = disks_of(made, node)
-    data = made.run(node, f"readlink -f {mine[0]['device']}").strip()
-    spare = made.variables(node)["rack_disks"][2]
-    made.run(node, USES[use].replace("DATA", data), physical_volume(tmp_path))
-    before = made.run(node, HASH)
-    known = [row["uuid"] for row in osds(made)]
-    consent = ["-e", "ceph_allow_wipe=true"] if wipe else []
-    disks = [*mine, {"device": spare, **({"wipe": True} if wipe else {})}]
-    try:
-        run = made.site.play(*consent, *at_node(made, node, disks, tmp_path), playbook="ceph.yml")
-        run.assert_refused(spare, FOUND[use])
-        assert [one.host for one in run.failures] == [node]
-        assert made.run(node, HASH) == before
-        assert [row["uuid"] for row in osds(made)] == known
-    finally:
-        made.run(node, f"umount /mnt/spare 2>/dev/null; wipefs -qaf {SPARE}; blkdiscard -f {SPARE}")
-
-
-def test_a_disk_is_wiped_with_consent(made: Ceph, tmp_path: Path):
-    """Both are needed, the word in the inventory and the one of the run; then the OSD goes as it came."""
-    node = "pve3"
-    mine, spare = disks_of(made, node), made.variables(node)["rack_disks"][2]
-    made.run(node, f"mkfs.ext4 -q {SPARE}")
-    before = made.run(node, HASH)
-    for arguments, wipe in (([], True), (["-e", "ceph_allow_wipe=true"], False)):
-        disks = at_node(made, node, [*mine, {"device": spare, "wipe": wipe}], tmp_path)
-        made.site.play(*arguments, *disks, playbook="ceph.yml").assert_refused(spare, "allow_wipe")
-        assert made.run(node, HASH) == before
-    disks = at_node(made, node, [*mine, {"device": spare, "wipe": True}], tmp_path)
-    again(made, "-e", "ceph_allow_wipe=true", *disks)
-    assert len(osds(made)) == 7
-    check = write_objects(made)
-    again(made, "-e", json.dumps({"pve_ceph_osds_remove": [spare]}), "--limit", node)
-    assert len(osds(made)) == 6
-    made.settle(seconds=300)
-    made.run("pve1", check)
-    unchanged(made)
-
-
-# -- daemons
-
-
-def test_a_monitor_that_was_killed_comes_back(made: Ceph):
-    made.run("pve3", "systemctl mask --runtime ceph-mon@pve3; systemctl kill -s KILL ceph-mon@pve3")
-    wait_for(lambda: len(made.json("status")["quorum"]) == 2, "a quorum of two", 60)
-    made.run("pve3", "systemctl stop ceph-mon@pve3; systemctl unmask --runtime ceph-mon@pve3")
-    run = again(made)
-    assert run.changed["pve3"] > 0, run.output
-    made.settle()
-    whole(made)
-    unchanged(made)
+def test_no_secret_is_shown_and_a_second_run_changes_nothing(made: Gateways):
+    run = made.converge("-vvv", "--diff")
+    assert set(run.changed.values()) == {0}, run.output
+    ceph_key = made.ceph.run("pve1", "ceph auth print-key client.rgw.pve1")
+    secrets = [made.keys["aws_secret_access_key"], ceph_key, json.loads(made.variables.read_text())["pve_ceph_rgw_key"]]
+    journal = made.ceph.run("pve1", "journalctl --output=cat")
+    for secret in secrets:
+        assert secret.splitlines()[-2:][0] not in run.output + journal

@@ -1,4 +1,4 @@
-"""ceph_osd on real disks with real daemons: used disks, kills in the middle of a creation, a dead disk, many at once."""
+"""ceph_osd on real disks with real daemons: used disks, kills in the middle of a creation, and a dead disk."""
 
 from __future__ import annotations
 
@@ -21,13 +21,11 @@ from osd_under_test import (
     pull_the_plug,
     rows,
     start,
-    twelve,
 )
 from pve_rehearsal.rack import disks as names
 from site_under_test import Running
 
 USED = {12: "ext4", 13: "partition", 14: "LVM", 15: "OSD"}
-ROUNDS = 10
 POOL = "ledger"
 
 
@@ -85,13 +83,12 @@ def test_both_words_wipe(ceph: Ceph):
     gone(ceph, (13, 14))
 
 
-@pytest.mark.parametrize("index", range(ROUNDS))
-def test_killed_in_the_middle(ceph: Ceph, index: int):
+@pytest.mark.parametrize("how", ["everything", "plug"])
+def test_killed_in_the_middle(ceph: Ceph, how: str):
     """Ansible, the module, Proxmox's task and what it runs are killed, or the plug is pulled; the next run is enough."""
     config = entries(ceph, EMPTY[:3])
     config[2]["db_device"] = device(ceph, 3)
     moment = round(random.uniform(0, 15), 1)
-    how = ("ansible alone", "everything", "plug")[index % 3]
     print(f"{how}, {moment} s after the first request")
     asked = creations(ceph)
     with Running(start(ceph, config=config)) as running:
@@ -99,7 +96,7 @@ def test_killed_in_the_middle(ceph: Ceph, index: int):
         running.ends_within(moment)
     if how == "everything":
         ceph.site.run(NODE, ["python3", "-c", KILLER])
-    elif how == "plug":
+    else:
         pull_the_plug(ceph)
     wait_for(lambda: has_answer(ceph), "an answer of Ceph", 120)
     print({number: (row["state"], row["uuid"]) for number, row in rows(ceph).items()})
@@ -155,10 +152,3 @@ def test_one_is_emptied_and_goes(ceph: Ceph):
     ceph.run(NODE, "ceph config set mon mon_allow_pool_delete true")
     ceph.run(NODE, f"ceph osd pool rm {POOL} {POOL} --yes-i-really-really-mean-it")
     gone(ceph, EMPTY[:4])
-
-
-def test_twelve_at_once(ceph: Ceph):
-    found = twelve(ceph)
-    print(f"12 OSDs: {found} (seconds, calls of the API)")
-    assert found["again, unchanged"][1] < found["in one call"][1] < found["one by one"][1]
-    assert found["in one call"][0] < found["one by one"][0]

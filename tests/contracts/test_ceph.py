@@ -22,7 +22,7 @@ from .ceph_table import TABLE, unseen
 from .programs import Node
 
 HOSTS = ("pve1", "pve2", "pve3")
-# The demo has no gateway and no target sizes. tests/acceptance/test_rgw.py and test_ceph_tables.py have them.
+# The demo has no gateway and no target sizes. tests/acceptance/test_ceph.py has them.
 NOT_ON_THE_DEMO = {
     "osd dump.pools[].options.target_size_bytes",
     "osd dump.pools[].options.target_size_ratio",

@@ -48,7 +48,7 @@ CASES: dict[str, Case] = {
 ELSEWHERE = {
     **dict.fromkeys(
         ("ceph_config", "ceph_crush_rule", "ceph_flags", "ceph_fs", "ceph_pool"),
-        "needs the monitors of a real Ceph: tests/acceptance/test_ceph_tables.py",
+        "needs the monitors of a real Ceph: tests/acceptance/test_ceph.py",
     ),
     **dict.fromkeys(("ceph_rgw_bucket", "ceph_rgw_user"), "needs radosgw-admin: test_ceph_rgw_tables.py"),
     **dict.fromkeys(("datacenter_options", "node_options"), "there is only one of it: test_single.py"),
