@@ -102,15 +102,3 @@ def test_a_failure_in_the_hook_ends_the_record_of_the_run(site, hook):
     lines = site.run("pve1", ["sh", "-c", "cat /etc/pve/priv/baremetal-proxmox-history/*"]).splitlines()
     states = {json.loads(line)["state"] for line in lines if "Breaks" in line}
     assert states == {"failed", "run failed"}
-
-
-@pytest.mark.usefixtures("impatient_ssh")
-def test_a_recovered_node_gets_its_hooks(site, hook):
-    """The new boot disk lacks the stand-in for NFS."""
-    without_mount = hook.with_name("without-mount.yml")
-    without_mount.write_text(json.dumps(yaml.safe_load(hook.read_text())[:-2]))
-    fingerprint = site.rack.reinstall("pve3")
-    variables = {"pve_recover_node": "pve3", "pve_recover_confirm": "pve3", "pve_recover_host_key": fingerprint}
-    site.converge(*with_hook(without_mount), "-e", json.dumps(variables), playbook="recover.yml")
-    site.run("pve3", ["systemctl", "is-active", "log-disk-usage.timer"])
-    assert plan(site, without_mount) == {}

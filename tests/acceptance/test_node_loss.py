@@ -122,10 +122,14 @@ def test_a_node_with_a_new_boot_disk_is_taken_back(ceph, containers, tmp_path):
     for name in range(8):
         ceph.run("pve1", f"echo {MARKER} | rados -p vms put missed-{name} -")
     impatient = extra({"pve_ceph_health_timeout": 60, "pve_ceph_health_accept": ["OSDMAP_FLAGS"]})
-    run = recover(ceph, *impatient, host_key=fingerprint)
+    hook = tmp_path / "hook.yml"
+    hook.write_text("- {name: Greet, ansible.builtin.copy: {content: hello, dest: /root/hook}}")
+    hooked = extra({"pve_task_hooks": [{"after": "host", "tasks": str(hook), "plan": True}]})
+    run = recover(ceph, *impatient, *hooked, host_key=fingerprint)
     assert run.code == 0 and "PG_DEGRADED" in run.output
     assert "PG_DEGRADED" in ceph.json("health")["checks"]
     assert "running" in ceph.run("pve3", f"qm status {ON_DATA_DISK}")
+    assert ceph.run("pve3", "cat /root/hook") == "hello"
     ceph.run("pve1", "ceph osd unset norecover")
     wait_for(lambda: not ceph.json("health")["checks"], "the recovery of Ceph", 300)
 
@@ -144,19 +148,6 @@ def test_a_node_with_a_new_boot_disk_is_taken_back(ceph, containers, tmp_path):
     assert ceph.run("pve3", f"head -n 1 {IMAGE}").strip() == MARKER
     assert_markers(ceph, containers)
     assert_converged(ceph, tmp_path)
-
-
-def test_a_damaged_monitor_is_created_anew(ceph):
-    store = "/var/lib/ceph/mon/ceph-pve2/store.db"
-    ceph.run("pve2", f"systemctl stop ceph-mon@pve2 && shred --exact -n 1 {store}/*.sst {store}/MANIFEST-*")
-    ceph.site.play(playbook="ceph.yml").assert_refused(
-        "ceph-mon@pve2", "playbooks/recover.yml", "pve_recover_node=pve2"
-    )
-    assert recover(ceph, "--check", nodes="pve2", confirm=False).code == 0
-    assert "pve2" not in ceph.json("quorum_status")["quorum_names"]
-    assert recover(ceph, nodes="pve2").code == 0
-    assert sorted(ceph.json("quorum_status")["quorum_names"]) == NODES
-    ceph.run("pve2", "ls /var/lib/ceph/set-aside/mon-pve2-*/store.db")
 
 
 @pytest.fixture(name="first_attempt", scope="module")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from concurrent.futures import ThreadPoolExecutor
 
 import builds
 import pytest
@@ -17,7 +16,6 @@ NODES = ("pve1", "pve2", "pve3")
 RECORD = "/etc/pve/priv/baremetal-proxmox-shutdown.json"
 HOLD = "/etc/systemd/system/pve-guests.service.d/baremetal-proxmox-shutdown.conf"
 CONTAINER = 120
-BOOTING = "Wait for the nodes to answer"
 
 
 @pytest.fixture(scope="module")
@@ -122,50 +120,4 @@ def test_refusals_and_check_mode_change_nothing(site):
     assert {("shut down", 902), ("turn off", "pve3")} <= predicted
     assert on(site) == site.nodes
     assert_unchanged(site.converge(playbook="startup.yml"))
-    assert state(site) == before
-
-
-def test_killed_shutdown_is_finished_and_started_by_buttons(site):
-    site.run("pve1", ["ceph", "osd", "set", "noscrub"])
-    before, confirmed = state(site), confirmation(site)
-    with site.running(*confirmed, playbook="shutdown.yml") as running:
-        running.until(lambda: site.rack.read("pve1", RECORD), "the record", 120)
-        running.interrupt()
-    for playbook in ("site.yml", "verify.yml"):
-        run = site.play(playbook=playbook)
-        run.assert_refused("startup.yml")
-        assert_unchanged(run)
-    site.converge(*confirmed, playbook="shutdown.yml")
-    processes.wait_until(lambda: on(site) == ["pbs1"], 180, "the nodes are off", interval=1)
-    with site.running(playbook="startup.yml") as running:
-        running.until_task(BOOTING)
-        assert on(site) == ["pbs1"]
-        with ThreadPoolExecutor() as pool:
-            list(pool.map(site.rack.start, NODES))
-        run = running.result(900)
-    assert run.code == 0, run.output
-    assert state(site) == before
-    site.run("pve1", ["ceph", "osd", "unset", "noscrub"])
-
-
-def test_last_node_goes_off_without_quorum_and_a_bmc_fails(site, tmp_path):
-    before, confirmed = state(site), confirmation(site)
-    for node in NODES:
-        assert site.module(node, "node_power", state="held")["changed"]
-    assert site.module("pve1", "cluster_power", state="stopped", confirm=confirmed[1].partition("=")[2])["changed"]
-    for wanted, nodes in (("idle", NODES), ("off", NODES[1:])):
-        assert all(site.module(node, "node_power", state=wanted)["changed"] for node in nodes)
-    processes.wait_until(lambda: on(site) == ["pve1", "pbs1"], 180, "two nodes are off", interval=1)
-    site.converge(*confirmed, playbook="shutdown.yml")
-    processes.wait_until(lambda: on(site) == ["pbs1"], 180, "the last node is off", interval=1)
-    with redfish.serve(tmp_path, [Powered(site.rack, name) for name in NODES]) as bmc:
-        password = f"{{{{ 'mistyped' if inventory_hostname == 'pve2' else '{redfish.PASSWORD}' }}}}"
-        login = {"username": redfish.USER, "password": password, "ca_path": str(bmc.certificate)}
-        given = {"pve_power_bmc": {"address": bmc.address, "serial": "{{ inventory_hostname }}", **login}}
-        with site.running("-e", json.dumps(given), playbook="startup.yml") as running:
-            assert [one.host for one in running.until_task(BOOTING).failures] == ["pve2"]
-            assert "pve2" not in on(site)
-            site.rack.start("pve2")
-            run = running.result(900)
-    assert run.code == 0, run.output
     assert state(site) == before

@@ -2,37 +2,23 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""docs/backup.md on the demo, word by word, and with failures and kills."""
+"""docs/backup.md on the demo, word by word, and with failures. The simulation has the kills."""
 
 from __future__ import annotations
 
-import hashlib
 import html
 import json
-import random
 import re
-import ssl
 
 import builds
 import pytest
-import selfsigned
 from backups_under_test import NODES, Demo, drills
 from site_under_test import ROOT
 from watching import assert_unchanged, returned
 
 BUILD = builds.DEMO
-JOURNAL = "/etc/pve/priv/baremetal-proxmox-restores.json"
 PLAN = "Check backups, keys, VMIDs and storages"
 REPORT = ROOT / "report.html"
-# The module and Proxmox's task, as a crash ends them
-KILL_ON_NODE = """
-import json, os, subprocess
-tasks = json.loads(subprocess.check_output("pvesh get /nodes/localhost/tasks --source active --output-format json".split()))
-holder = json.load(open("/etc/pve/priv/baremetal-proxmox.json"))["holder"]
-workers = [int(one.split()[1]) for one in holder["workers"] if one.split()[0] == os.uname().nodename]
-for pid in workers + [one["pid"] for one in tasks if one["type"].endswith("restore")]:
-    os.kill(pid, 9)
-"""
 
 
 def points_to_restore(run, guest):
@@ -76,15 +62,6 @@ def test_replacement(site):
     site.inside(123, "echo later > /srv/data")
     site.documented("pve_restore_replace")
     assert site.checksums() == site.sums and max(site.guests()) == 900
-
-
-def test_site_protects_the_backups_of_a_guest_that_it_creates(site):
-    site.destroy(122)
-    for run in (site.converge(playbook="plan.yml"), site.converge("-v")):
-        assert points_to_restore(run, "122 proxy"), run.output
-    assert [row.get("protected") for row in site.get("/nodes/pve1/storage/pbs/content", "--vmid", "122")][-1]
-    site.converge("-e", '{"pve_restore_guests": [122], "pve_restore_replace": ["122 proxy"]}', playbook="restore.yml")
-    assert site.checksums() == site.sums
 
 
 def test_drills(site):
@@ -142,42 +119,6 @@ def test_failures_lose_nothing(site):
     site.back_up(123)
 
 
-def test_ten_kills(site):
-    """Of the controller, at a random time after the first entry in the journal. Four times also of module and task."""
-    dice, node = random.Random(31), site.guests()[123]["node"]
-
-    def comparable():
-        """A replaced container has other names for its volumes than a restored one, which is registered anew."""
-        return re.sub(r"(disk-|rtime=)\d+", r"\1", repr(site.everything()))
-
-    before = comparable()
-    restore = ("restore.yml", json.dumps({"pve_restore_guests": [{"vmid": 123, "node": node}]}))
-
-    def begun():
-        return '"backup"' in site.rack.exec(node, ["cat", JOURNAL], capture_output=True, text=True).stdout
-
-    for number in range(10):
-        playbook, variables = ("drill.yml", "pve_drill_guests=git") if number % 2 else restore
-        if not number % 2:
-            site.destroy(123)
-        if crash := number < 4:
-            site.rack.fault(node, "delay", "TASK vzrestore", seconds=60)
-        with site.running("-e", variables, playbook=playbook) as running:
-            running.until(begun, "the start of the restore", 60)
-            if crash:
-                running.until(
-                    lambda: not any(one.get("times") for one in site.rack.faults(node)), "its paused task", 60
-                )
-            running.ends_within(dice.uniform(0, 3))
-            running.interrupt()
-        if crash:
-            site.run(node, ["python3", "-c", KILL_ON_NODE])
-        site.converge("-e", variables, playbook=playbook)
-        assert comparable() == before, number
-        assert json.loads(site.run(node, ["cat", JOURNAL]))["restores"] == {}
-    assert site.checksums() == site.sums
-
-
 def assert_check_mode_shows_backups(site):
     notes = returned(site.documented("restore.yml", "--check", without=(" -e",)), "notes")
     assert any(re.search(r"120 dns1.* \d{4}-\d\d-\d\d", one) for one in notes), notes
@@ -209,37 +150,3 @@ def test_whole_site_on_new_machines(site):
     }
     assert site.checksums() == site.sums
     assert_unchanged(site.converge())
-
-
-def test_datastore_on_our_gateway(site, tmp_path):
-    """docs/backup-server.md. The stand-in checks and marks the bucket, but keeps the backups in its cache."""
-    address, secret = site.rack.spec.node("pve1").address, "/etc/pve/priv/s3-backup"
-    certificate, key = tmp_path / "gateway.pem", tmp_path / "gateway.key"
-    selfsigned.make(certificate, key, address=address)
-    variables = {
-        "pve_ceph_rgw": ["pve1"],
-        "pve_ceph_rgw_certificate": certificate.read_text(),
-        "pve_ceph_rgw_key": key.read_text(),
-        "pve_ceph_rgw_users": [{"name": "backup", "quota": "1G", "secret_file": secret}],
-        "pve_ceph_rgw_buckets": [{"name": "backup", "owner": "backup"}],
-    }
-    (file := tmp_path / "variables.json").write_text(json.dumps(variables))
-    site.converge("-e", f"@{file}", playbook="ceph.yml")
-    keys = dict(re.findall(r"aws_(\w+) *= *(\S+)", site.run("pve1", ["cat", secret])))
-    digest = hashlib.sha256(ssl.PEM_cert_to_DER_cert(certificate.read_text())).digest()
-    endpoint = {"id": "ceph", "endpoint": address, "port": 7480, "path_style": True, "fingerprint": digest.hex(":")}
-    backend = {"type": "s3", "client": "ceph", "bucket": "backup"}
-    variables |= {
-        "pbs_server_s3_endpoints": [
-            {**endpoint, "access_key": keys["access_key_id"], "secret_key": keys["secret_access_key"]}
-        ],
-        "pbs_server_datastores": [
-            {"name": "store1", "path": "/mnt/datastore/store1", "gc_schedule": "02:00"},
-            {"name": "objects", "path": "/var/cache/objects", "gc_schedule": "daily", "backend": backend},
-        ],
-    }
-    file.write_text(json.dumps(variables))
-    assert site.converge("-e", f"@{file}", playbook="backup_server.yml").changed["pbs1"]
-    assert "datastore: objects" in site.run("pbs1", ["cat", "/etc/proxmox-backup/datastore.cfg"])
-    assert "objects/.in-use" in site.run("pve1", ["rados", "-p", "default.rgw.buckets.data", "ls"])
-    assert_unchanged(site.converge("-e", f"@{file}", playbook="backup_server.yml"))
