@@ -21,51 +21,10 @@ import selfsigned
 from canaries import CALLS, canary
 from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import load_spec
+from secret_places import VARIABLES
 from site_under_test import ROOT, Site, site
 
 SPEC = ROOT / "tests/rack/specs/backup.yml"
-# which variable brings which module what it takes; the others are modules of a node, or what only the authority could answer
-VARIABLES = {
-    "realm": "pve_access_realms",
-    "user": "pve_access_users",
-    "datacenter_options": "pve_datacenter_options",
-    "metric_server": "pve_datacenter_metric_servers",
-    "notification_target": "pve_datacenter_notification_targets",
-    "storage": "pve_storage_definitions",
-    "acme_plugin": "pve_certificate_plugins",
-    "acme_account": "pve_certificate_accounts",
-    "pbs_user": "pbs_server_users",
-    "pbs_remote": "pbs_server_remotes",
-    "pbs_s3_endpoint": "pbs_server_s3_endpoints",
-    "pbs_acme_plugin": "pbs_server_acme_plugins",
-    "pbs_realm": "pbs_server_realms",
-    "pbs_metric_server": "pbs_server_metric_servers",
-    "pbs_node_options": "pbs_server_options",
-    "pbs_encryption_key": "pbs_server_encryption_keys",
-    "pbs_notification_target": "pbs_server_notification_targets",
-}
-OTHERWISE = {
-    "subscription": "pve_host_subscription_key",
-    "certificate": "pve_certificate_key, with a real one",
-    "storage_ceph_conf": "test_modules_of_a_node",
-    "file_backup": "test_modules_of_a_node, and tests/acceptance/test_file_backups.py",
-    "guest_snippet": "test_modules_of_a_node",
-    "pbs_recovery": "test_modules_of_a_node",
-    "planned_changes": "test_modules_of_a_node",
-    "resources": "test_modules_of_a_node, and every run of site.yml",
-    **dict.fromkeys(("node_alerts", "node_base"), "test_modules_of_a_node, and tests/acceptance/test_site_services.py"),
-    **dict.fromkeys(
-        ("pbs_acme_account", "pbs_certificate", "pbs_subscription"),
-        "tests/conformance/test_secrets.py",
-    ),
-    "container": "tests/conformance/test_secrets.py",
-    "sdn": "tests/conformance/test_secrets.py",
-    "vm": "tests/conformance/test_secrets.py",
-    "ceph_config": "test_modules_of_a_node",
-    "ceph_rgw": "test_modules_of_a_node",
-    "cluster": "test_modules_of_a_node and test_a_join",
-    "bmc": "test_modules_of_a_node, and tests/acceptance/test_install.py",
-}
 SNIPPET = "/var/lib/vz/snippets/user.yml"
 KEEP = {
     "pve1": {
@@ -180,10 +139,6 @@ def _plain(value: Any) -> Any:
 def fixture_made(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Secrets]:
     with Rack.running(load_spec(SPEC, "secrets", os.environ.get("RACK_RELEASE", "trixie"))) as rack:
         yield Secrets(rack, tmp_path_factory.mktemp("controller"))
-
-
-def test_every_module_with_secrets_has_its_place_here() -> None:
-    assert {call.module for call in CALLS} == VARIABLES.keys() | OTHERWISE.keys()
 
 
 def test_a_join(tmp_path: Path) -> None:

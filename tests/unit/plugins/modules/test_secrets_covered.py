@@ -19,6 +19,7 @@ from ansible.module_utils.testing import patch_module_args
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import CONNECTION_SPEC
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors
 from ansible_collections.baremetal.proxmox.tests import canaries
+from ansible_collections.baremetal.proxmox.tests.acceptance import secret_places
 
 CONNECTION = {name for name, option in CONNECTION_SPEC.items() if option.get("no_log")}
 """They are the same in all modules: conformance/test_secrets.py logs in with both."""
@@ -124,3 +125,7 @@ def test_what_is_wrong_beside_a_secret_or_in_it_shows_none(
     text = _run(call, arguments, monkeypatch, capfd)
     assert canaries.found_in(text) == [], text
     assert "module_args" in text
+
+
+def test_every_module_with_secrets_has_its_place_on_a_rack() -> None:
+    assert {call.module for call in canaries.CALLS} == secret_places.VARIABLES.keys() | secret_places.OTHERWISE.keys()
