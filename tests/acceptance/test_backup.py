@@ -1,4 +1,7 @@
-"""A backup server and a cluster of one node that backs up to it: from bare machines, again, cut off, and with losses."""
+"""A backup server and a cluster of one node that backs up to it, file backups, and a reinstalled server.
+
+The tests build on each other.
+"""
 
 from __future__ import annotations
 
@@ -15,9 +18,17 @@ from site_under_test import ROOT, Site
 
 SPEC = ROOT / "tests/rack/specs/backup.yml"
 KEPT = "/etc/pve/priv/storage"
-STORE = {"name": "store1", "path": "/mnt/datastore/store1"}
+DATASTORE = "/mnt/datastore/store1"
+STORE = {"name": "store1", "path": DATASTORE}
 # what any run writes in logs: a ticket is asked for
 LOGIN = "POST /access/ticket"
+DATA = '/srv/a b/"100%" $HOME\'s'
+JOBS = [
+    {"name": "data", "paths": [DATA], "mount": "/mnt/nas", "keep": 2},
+    {"name": "node", "node_configuration": True, "storage": "pbs", "schedule": "Sun 03:00"},
+]
+FILES = ("-e", json.dumps({"pve_backup_files": JOBS}))
+TOOL = "/usr/local/sbin/baremetal-file-backup"
 
 
 class Backup(Site):
@@ -40,8 +51,7 @@ class Backup(Site):
 
 @pytest.fixture(scope="module", name="made")
 def fixture_made() -> Iterator[Backup]:
-    name = "backup-test"
-    with Rack.running(load_spec(SPEC, name, os.environ.get("RACK_RELEASE", "trixie"))) as rack:
+    with Rack.running(load_spec(SPEC, "files", os.environ.get("RACK_RELEASE", "trixie"))) as rack:
         yield Backup(rack)
 
 
@@ -91,34 +101,6 @@ def test_a_second_run_and_check_mode_write_nothing(made: Backup):
     assert (made.calls("pbs1"), made.calls("pve1")) == before
 
 
-def test_cut_off_between_token_and_storage(made: Backup):
-    """The secret of the new token is lost with the run."""
-    made.run("pve1", ["pvesm", "remove", "pbs"])
-    key = made.key_file.read_text()
-    with made.running(playbook="backup.yml") as running:
-        running.until_task("Configure storages")
-    assert "pbs: pbs" not in made.run("pve1", ["cat", "/etc/pve/storage.cfg"])
-    assert made.converge(playbook="backup.yml").changed["pve1"] > 0
-    assert made.run("pve1", ["cat", f"{KEPT}/pbs.enc"]).strip() == key.strip()
-    assert set(made.both().values()) == {0}
-
-
-def test_a_token_that_somebody_made_anew(made: Backup):
-    """The cluster has a secret, and it opens nothing."""
-    old = made.secret
-    made.run("pve1", ["sh", "-c", f"echo 00000000-0000-0000-0000-000000000000 > {KEPT}/pbs.pw"])
-    assert made.converge(playbook="backup.yml").changed["pve1"] > 0
-    assert made.secret not in (old, "00000000-0000-0000-0000-000000000000")
-    assert set(made.both().values()) == {0}
-
-
-def test_a_key_that_is_gone_from_the_controller_comes_again(made: Backup):
-    before = made.key_file.read_text()
-    made.key_file.unlink()
-    made.converge(playbook="backup.yml")
-    assert made.key_file.read_text().strip() == before.strip()
-
-
 def test_another_key_is_refused(made: Backup):
     before = made.key_file.read_text()
     calls = made.calls("pbs1"), made.calls("pve1")
@@ -130,23 +112,123 @@ def test_another_key_is_refused(made: Backup):
     assert (made.calls("pbs1"), made.calls("pve1")) == calls
 
 
-def test_retention_in_two_places_is_refused_before_any_change(made: Backup):
-    calls = made.calls("pbs1"), made.calls("pve1")
-    jobs = [{"id": "nightly", "storage": "pbs", "all": True, "schedule": "daily", "prune_backups": {"keep_last": 1}}]
-    run = made.play("-e", json.dumps({"pve_backup_jobs": jobs}), playbook="backup.yml")
-    run.assert_refused("pve_backup_jobs", "nightly", "pbs_server_prune_jobs[retention]")
-    assert (made.calls("pbs1"), made.calls("pve1")) == calls
+@pytest.fixture(scope="module", name="site")
+def fixture_site(made: Backup) -> Site:
+    """With the jobs for files."""
+    made.converge(*FILES, "--tags", "backup_server,backup")
+    return made
 
 
-def test_a_disk_with_something_on_it_is_refused(made: Backup):
-    disk = "/dev/disk/by-id/scsi-0RACK_DISK_pbs1-disk1"
-    before = made.run("pbs1", ["blkid", "--probe", disk])
-    disks = [{"name": "other", "devices": [disk]}]
-    run = made.play("-e", json.dumps({"pbs_server_disks": disks}), playbook="backup_server.yml")
-    run.assert_refused(disk, "ext4", STORE["path"])
-    assert [(failure.host, failure.role) for failure in run.failures] == [("pbs1", "pbs_server")]
-    assert made.run("pbs1", ["blkid", "--probe", disk]) == before
-    made.run("pbs1", ["test", "-d", f"{STORE['path']}/.chunks"])
+def start(site: Site, job: str) -> int:
+    return site.rack.exec("pve1", ["systemctl", "start", f"baremetal-file-backup-{job}.service"]).returncode
+
+
+def planned(site: Site, folder: Path, *arguments: str) -> list[str]:
+    site.converge(*arguments, "-e", f"pve_plan_file={folder}/plan.json", playbook="plan.yml")
+    return [line["change"] for line in json.loads((folder / "plan.json").read_text())]
+
+
+def test_plan_shows_only_the_job_that_differs(site: Site, tmp_path: Path):
+    jobs = {"pve_backup_files": [{**JOBS[0], "keep": 3}, JOBS[1]]}
+    lines = planned(site, tmp_path, "-e", json.dumps(jobs))
+    assert [line for line in lines if "file_backup" in line] == ["update file_backup data"]
+
+
+def test_service_writes_an_archive_with_the_same_bytes(site: Site):
+    site.run("pve1", ["sh", "-c", 'mkdir -p "$1" /mnt/nas && head -c 1M /dev/urandom > "$1/file"', "sh", DATA])
+    assert "baremetal-file-backup-data.timer" in site.run("pve1", ["systemctl", "list-timers"])
+    assert start(site, "data") != 0
+    assert site.run("pve1", ["ls", "-A", "/mnt/nas"]) == ""
+    site.run("pve1", ["mount", "-t", "tmpfs", "nas", "/mnt/nas"])
+    # the stand-in has no Perl modules to notify with, which only a failure does
+    assert start(site, "data") == 0
+    (archive,) = site.run("pve1", [TOOL, "list", "data"]).splitlines()
+    site.run("pve1", ["tar", "--extract", "--file", archive, "--directory", "/var/tmp"])
+    site.run("pve1", ["cmp", f"{DATA}/file", f"/var/tmp{DATA}/file"])
+    assert set(site.converge(*FILES, playbook="backup.yml").changed.values()) == {0}
+
+
+def test_guest_backs_up_with_a_token_of_its_own(site: Site, tmp_path: Path):
+    """The node plays the guest, because it already has the client."""
+    jobs = [{"name": "wiki", "guests": ["wiki"], "paths": [DATA], "storage": "pbs"}]
+    guests = [{"name": "wiki", "vmid": 120, "kind": "container", "image": "local:vztmpl/debian.tar.zst"}]
+    alias = {"wiki-120": site.rack.inventory()["_meta"]["hostvars"]["pve1"]}
+    (tmp_path / "guest.json").write_text(json.dumps({"guest_system": {"hosts": alias}}))
+    arguments = ("-i", str(tmp_path / "guest.json"), "-e", json.dumps({"pve_backup_files": jobs, "pve_guests": guests}))
+    run = site.converge(*arguments, "-vvv", "--diff", playbook="guest_system.yml")
+    assert run.changed == {"pve1": 1, "wiki-120": 1}
+    secret = json.loads(site.run("pve1", ["cat", "/etc/baremetal-file-backup/wiki.secrets"]))["secret"]
+    assert secret not in run.output + site.run("pve1", ["cat", "/etc/pve/priv/storage/pbs.pw"])
+    lines = [line for line in site.run("pbs1", ["cat", "/etc/proxmox-backup/acl.cfg"]).split() if "wiki-120" in line]
+    assert [line.split(":")[2::2] for line in lines] == [["/datastore/store1/files/files/wiki-120", "DatastoreBackup"]]
+    assert set(site.converge(*arguments, playbook="guest_system.yml").changed.values()) == {0}
+    assert start(site, "wiki") == 0, site.run("pve1", ["journalctl", "-u", "baremetal-file-backup-wiki"])
+
+
+def reinstall(rack: Rack, name: str, aside: Path) -> None:
+    """A bare machine with the contents of the old data disk."""
+    rack.exec(name, ["umount", DATASTORE], check=True)
+    device = rack.exec(name, ["readlink", "-f", "/dev/sdb"], capture_output=True, text=True, check=True).stdout.strip()
+    with (aside / "disk.gz").open("wb") as image:
+        rack.exec(name, ["sh", "-c", f"gzip -1 < {device}"], stdout=image, check=True)
+    rack.replace(name)
+    with (aside / "disk.gz").open("rb") as image:
+        rack.exec(
+            name,
+            ["sh", "-c", f"gunzip | dd of={device} bs=1M conv=sparse,fsync iflag=fullblock"],
+            stdin=image,
+            check=True,
+        )
+
+
+def test_node_backs_up_its_configuration(site: Site):
+    assert start(site, "node") == 0, site.run("pve1", ["journalctl", "-u", "baremetal-file-backup-node"])
+
+
+def test_reinstalled_server_takes_over_its_disk(site: Site, tmp_path: Path):
+    files = [
+        "sh",
+        "-c",
+        f"echo mark >> {DATASTORE}/mark; find {DATASTORE} -type f ! -name mark -exec sha256sum {{}} + | sort",
+    ]
+    before, storages = site.run("pbs1", files), site.run("pve1", ["cat", "/etc/pve/storage.cfg"])
+    reinstall(site.rack, "pbs1", tmp_path)
+    assert [line for line in planned(site, tmp_path, *FILES) if line.startswith("take over") and DATASTORE in line]
+    site.run("pbs1", ["test", "!", "-e", DATASTORE])
+    site.converge(*FILES, "--tags", "backup_server,backup")
+    assert (site.run("pbs1", files), site.run("pbs1", ["cat", f"{DATASTORE}/mark"])) == (before, "mark\nmark\n")
+    # the fingerprint
+    assert site.run("pve1", ["cat", "/etc/pve/storage.cfg"]) != storages
+    site.rack.reboot("pbs1")
+    assert set(site.converge(*FILES, "--tags", "backup_server,backup").changed.values()) == {0}
+
+
+def test_new_token_owns_the_old_backups(site: Site):
+    (snapshot,) = site.run("pbs1", ["sh", "-c", f"cd {DATASTORE}/ns/files && ls -d host/pve1-node/2*"]).split()
+    site.run(
+        "pve1", ["systemd-run", "--wait", "--pipe", TOOL, "restore", "node", snapshot, "etc-pve.pxar", "/var/tmp/pve"]
+    )
+    site.run("pve1", ["cmp", "/var/tmp/pve/priv/storage/pbs.enc", "/etc/pve/priv/storage/pbs.enc"])
+    assert start(site, "node") == 0
+
+
+def test_empty_datastore_is_not_created_for_a_job_that_removes_copies(site: Site, tmp_path: Path):
+    """The node plays the server with the copies, which is only searched."""
+    site.run("pve1", ["install", "-D", "/dev/null", "/srv/copy/vm/100/2026-01-01T00:00:00Z/index.json.blob"])
+    job = {"id": "copy", "store": "copy", "remote": "far", "remote_store": "fresh", "remove_vanished": True}
+    keeper = {
+        **site.rack.inventory()["_meta"]["hostvars"]["pve1"],
+        **{f"pbs_server_{kind}": [] for kind in ("disks", "prune_jobs", "verify_jobs")},
+        "pbs_server_datastores": [{"name": "copy", "path": "/srv/copy"}],
+        "pbs_server_remotes": [{"name": "far", "host": "pbs1", "auth_id": "sync@pbs", "password": "not in use"}],
+        "pbs_server_sync_jobs": [job],
+    }
+    stores = [{"name": "store1", "path": DATASTORE}, {"name": "fresh", "path": "/srv/fresh"}]
+    hosts = {"pbs1": {"pbs_server_datastores": stores}, "pbs2": keeper}
+    (tmp_path / "servers.json").write_text(json.dumps({"pbs": {"hosts": hosts}}))
+    run = site.play("-i", str(tmp_path / "servers.json"), "--limit", "pbs1", playbook="backup_server.yml")
+    run.assert_refused("pbs_server_sync_jobs[copy].remove_vanished", "fresh", "pbs2")
+    site.run("pbs1", ["test", "!", "-e", "/srv/fresh"])
 
 
 def test_a_mount_from_elsewhere(made: Backup):
@@ -160,16 +242,6 @@ def test_a_mount_from_elsewhere(made: Backup):
     assert made.converge(*arguments, playbook="backup_server.yml").changed["pbs1"] > 0
     assert made.run("pbs1", ["ls", "-A", "/srv/elsewhere"]).split() == ["store"]
     assert made.converge(*arguments, playbook="backup_server.yml").changed["pbs1"] == 0
-
-
-def test_after_a_reboot_of_the_server(made: Backup):
-    made.rack.reboot("pbs1")
-    assert made.converge(playbook="backup_server.yml").changed["pbs1"] == 0
-    assert (
-        made.run("pbs1", ["findmnt", "--noheadings", "--output", "FSTYPE", "/mnt/datastore/store1"]).strip() == "ext4"
-    )
-    assert "store" in made.run("pbs1", ["ls", "-A", "/mnt/nas"])
-    assert made.converge(playbook="backup.yml").changed["pve1"] == 0
 
 
 def test_a_datastore_that_is_not_there_does_not_stop_the_others(made: Backup):

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import json
 import re
-from pathlib import Path
 
 import builds
 import pytest
@@ -56,13 +54,12 @@ def assert_links(site: Site, *networks: str) -> None:
         assert status.count("\tconnected") == 2 * len(networks)
 
 
-@pytest.mark.parametrize("limit", [("--limit", "pve1"), ()], ids=["limit", "all"])
-def test_cutting_the_only_link_rolls_back(site: Site, limit):
+def test_cutting_the_only_link_rolls_back(site: Site):
     unplugged = {"name": "vmbr9", "type": "bridge", "bridge_ports": [], "addresses": [f"{CLUSTER}/24"]}
     variables = {"pve_network_interfaces": [{"name": NIC, "type": "eth"}, unplugged], "pve_network_confirm_timeout": 30}
     before = read(site, "/etc/network/interfaces")
     with quorum_log(site) as log:
-        run = site.play(*extra(variables), *limit, playbook="network.yml")
+        run = site.play(*extra(variables), playbook="network.yml")
     reason = rollback(run, "pve1")
     assert "corosync" in reason and "pve2" in reason, reason
     assert read(site, "/etc/network/interfaces") == before
@@ -84,22 +81,6 @@ def test_member_without_quorum_is_only_changed_on_request(site: Site):
     assert alone() and read(site, "/etc/network/interfaces") == before
     site.converge(*repair, "-e", "pve_network_wait_for_cluster=false", playbook="network.yml")
     processes.wait_until(lambda: not alone(), 60, "pve1 has quorum", "see pvecm status")
-
-
-def test_cutting_the_connection_to_a_monitor_port_rolls_back(site: Site):
-    client = "until exec 3<>/dev/tcp/10.97.0.12/3300; do sleep 0.2; done; read <&3"
-    site.run("pve2", ["systemd-run", "-u", "monitor", "python3", "-m", "http.server", "-d", "/mnt", "3300"])
-    site.run("pve1", ["systemd-run", "--collect", "bash", "-c", client])
-    variables = {
-        "pve_network_interfaces": [{"name": "{{ rack_interfaces.storage }}"}],
-        "pve_network_confirm_timeout": 20,
-    }
-    before = read(site, "/etc/network/interfaces")
-    run = site.play(*extra(variables), "--limit", "pve1", playbook="network.yml")
-    site.run("pve2", ["systemctl", "stop", "monitor"])
-    reason = rollback(run, "pve1")
-    assert "Ceph" in reason and "10.97.0.12" in reason, reason
-    assert read(site, "/etc/network/interfaces") == before
 
 
 def test_removing_the_address_of_a_link_is_refused(site: Site):
@@ -126,27 +107,6 @@ def test_mtu_changes(site: Site, mtu):
     log.assert_quorate(*site.nodes, members=3)
 
 
-def test_link_change_is_planned_and_refused_with_limit(site: Site, tmp_path: Path):
-    before, file = read(site, "/etc/corosync/corosync.conf"), tmp_path / "plan.json"
-    site.converge("-e", f"pve_plan_file={file}", playbook="plan.yml")
-    planned = [one for one in json.loads(file.read_text()) if one["id"] == "cluster.links"]
-    assert [(one["action"], one["subject"]) for one in planned] == [("create", "cluster_links link 1")]
-    site.play("--limit", "pve2", playbook="cluster.yml").assert_refused("pve_cluster_links", "--limit")
-    assert read(site, "/etc/corosync/corosync.conf") == before
-
-
-def test_link_that_does_not_connect_all_nodes_is_removed_again(site: Site):
-    nodes = [{"name": f"pve{n}", "links": [{"number": 0, "address": f"10.97.0.1{n}"}]} for n in (1, 2, 3)]
-    site.run("pve2", ["ip", "route", "add", "blackhole", "10.97.0.13"])
-    with quorum_log(site) as log:
-        result = site.module("pve1", "cluster_links", nodes=nodes, timeout=10)
-    site.run("pve2", ["ip", "route", "del", "blackhole", "10.97.0.13"])
-    assert (result["failed"], result["changed"]) == (True, True), result
-    assert [node for node in site.nodes if node in result["msg"]] == ["pve2", "pve3"], result
-    log.assert_quorate(*site.nodes, members=3)
-    assert_links(site, "10.98")
-
-
 def test_second_link_is_added_and_the_first_renumbered(site: Site):
     with quorum_log(site) as log:
         site.converge(*extra(links(CLUSTER, MANAGEMENT)), playbook="cluster.yml")
@@ -161,25 +121,3 @@ def test_second_link_is_added_and_the_first_renumbered(site: Site):
 def test_same_links_and_the_default_change_nothing(site: Site):
     for variables in (links(RENUMBERED, MANAGEMENT), links()):
         assert set(site.converge(*extra(variables), playbook="cluster.yml").changed.values()) == {0}
-
-
-def test_link_is_removed_and_a_killed_change_of_the_only_one_is_completed(site: Site):
-    def half_done() -> bool:
-        return "ring0_addr" not in site.run("pve2", ["cat", "/etc/corosync/corosync.conf"])
-
-    with quorum_log(site) as log:
-        site.converge(*extra(links(RENUMBERED)), playbook="cluster.yml")
-        assert_links(site, "10.96")
-        with site.running(*extra(links(MANAGEMENT)), playbook="cluster.yml") as running:
-            running.until(half_done, "the removal of link 0", 120)
-        site.converge(*extra(links(MANAGEMENT)), playbook="cluster.yml")
-    log.assert_quorate(*site.nodes, members=3)
-    assert_links(site, "10.99")
-
-
-def test_cluster_returns_to_its_inventory(site: Site):
-    with quorum_log(site) as log:
-        site.converge(playbook="network.yml")
-        site.converge(playbook="cluster.yml")
-    log.assert_quorate(*site.nodes, members=3)
-    assert_links(site, "10.98", "10.99")

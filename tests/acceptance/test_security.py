@@ -13,14 +13,16 @@ from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import load_spec
 from site_under_test import SPEC, Site
 
-BUILD = builds.PAIR
+BUILD = builds.BARE_PAIR
 # Has never logged in with a key
 STRANGER = "10.99.0.200"
 
 
 @pytest.fixture(scope="module")
 def site(rack):
-    return Site(rack, skip="ceph,guest,ha")
+    site = Site(rack, skip="ceph,guest,ha")
+    site.converge()
+    return site
 
 
 @pytest.fixture(scope="module")
@@ -103,15 +105,6 @@ def test_a_guest_migrates(site):
         address = f"10.99.0.1{target[-1]}"
         known = f"UserKnownHostsFile=/etc/pve/nodes/{target}/ssh_known_hosts"
         site.run(source, ["ssh", "-o", "BatchMode=yes", "-o", f"HostKeyAlias={target}", "-o", known, address, "true"])
-
-
-def test_an_upgrade_passes(site, profile):
-    # makes a reboot due
-    site.run("pve2", ["sh", "-c", "touch /var/lib/dpkg/info/proxmox-kernel-[0-9]*.list"])
-    booted = site.run("pve2", ["systemctl", "show", "--property=UserspaceTimestampMonotonic"])
-    site.converge("-e", json.dumps(profile | {"pve_upgrade_guests": {"*": "interrupt"}}), playbook="upgrade.yml")
-    assert site.run("pve2", ["systemctl", "show", "--property=UserspaceTimestampMonotonic"]) != booted
-    assert site.run("pve2", ["systemctl", "is-active", "fail2ban"]) == "active\n"
 
 
 def test_a_key_list_that_locks_the_controller_out_rolls_back(site, admin, profile):

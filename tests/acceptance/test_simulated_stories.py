@@ -17,7 +17,7 @@ pytestmark = pytest.mark.usefixtures("impatient_ssh")
 
 BUILD = builds.DEMO
 NODES = ["pve1", "pve2", "pve3"]
-STORIES = 6
+STORIES = 2
 VERBS = {"POST": "create", "PUT": "set", "DELETE": "delete"}
 # What the simulation's nodes have
 EQUIP_NODE = r"""

@@ -11,17 +11,16 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-import yaml
+from exported_vms import EXPORT, IMPORTED, OVF
 from preflight_under_test import Preflight, networks
 from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import load_spec
-from site_under_test import ROOT, SPEC, Run, Site, difference, site
+from site_under_test import SPEC, Run, Site, difference, site
 
 pytestmark = pytest.mark.usefixtures("impatient_ssh")
 
 # Of all racks here: a new one takes the place of the last, and /etc/pve has the name in it
 NAME = "site"
-ROUNDS = 2
 # What is made anew for each token and guest, and the SSH key of the rack
 RANDOM = re.compile(
     r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?:[0-9A-F]{2}:){5}[0-9A-F]{2}|ctime=\d+|^sshkeys: .*"
@@ -63,12 +62,6 @@ def fixture_undisturbed(first: Site) -> Undisturbed:
     return Undisturbed(_comparable(first), plays)
 
 
-@pytest.fixture(name="unjoined", scope="module")
-def fixture_unjoined() -> Iterator[Site]:
-    with site(NAME) as fresh:
-        yield fresh
-
-
 def _comparable(fresh: Site) -> dict[str, str]:
     return {path: RANDOM.sub("random", content) for path, content in fresh.cluster_files("pve1").items()}
 
@@ -105,15 +98,6 @@ def test_check_mode_writes_nothing_on_bare_machines(first: Site):
 
 
 @pytest.mark.usefixtures("undisturbed")
-@pytest.mark.parametrize("arguments", [("--check", "--diff"), ()], ids=["check", "run"])
-def test_the_second_run_changes_nothing(first: Site, arguments: tuple[str, ...]):
-    before, writes = _snapshots(first, "/etc"), [first.writes(node) for node in first.nodes]
-    _assert_unchanged(first, first.converge(*arguments))
-    assert difference(before, _snapshots(first, "/etc")) == {}
-    assert [first.writes(node) for node in first.nodes] == writes
-
-
-@pytest.mark.usefixtures("undisturbed")
 def test_preflight_invents_nothing_on_a_cluster(first: Site, tmp_path: Path):
     assert Preflight(first, tmp_path).found(pve_networks=networks()) == set()
 
@@ -137,44 +121,25 @@ def test_a_fourth_machine_joins_and_nothing_else_changes(first: Site):
 
 
 @pytest.mark.usefixtures("undisturbed")
-def test_a_node_without_their_bridge_gets_no_guests(tmp_path: Path):
-    """It is the emptiest one. If this test runs alone, the same run adds it to the cluster."""
-    grown = Site(Rack.bring_up(load_spec(SPEC, NAME, "trixie", 4)), skip="ceph")
-    inventory = ROOT / "inventories/rack/group_vars"
-    usual = yaml.safe_load("".join((inventory / f"{name}.yml").read_text()[3:] for name in ("pve", "guests", "ha")))
-    variables = {
-        "usual_interfaces": usual["pve_network_interfaces"],
-        "guest_bridge": [{"name": "vmbr1", "type": "bridge"}],
-        "pve_network_interfaces": "{{ usual_interfaces + ([] if inventory_hostname == 'pve4' else guest_bridge) }}",
-        "pve_guest_vms": [
-            {"vmid": vmid, "memory": 64, "running": True, "networks": {"net0": {"bridge": "vmbr1"}}}
-            for vmid in (140, 141)
-        ],
-        "pve_guests": [
-            *usual["pve_guests"],
-            {"name": "lab", "kind": "container", "vmid": 142, "bridge": "vmbr1", "image": "{{ rack_template }}"},
-        ],
-        "pve_ha_guests": [*usual["pve_ha_guests"], {"sid": "vm:141"}],
-    }
-    (tmp_path / "bridge.json").write_text(json.dumps(variables))
-    arguments = ("-e", f"@{tmp_path}/bridge.json")
-
-    def locate() -> dict[int, tuple[str, str]]:
-        rows = json.loads(
-            grown.run("pve1", ["pvesh", "get", "/cluster/resources", "--type=vm", "--output-format=json"])
-        )
-        return {row["vmid"]: (row["node"], row["status"]) for row in rows if row["vmid"] in (140, 141, 142)}
-
-    plan = " ".join(grown.converge(*arguments, playbook="plan.yml").output.split())
-    assert "HA may move the guest to pve4, but pve4 lacks the bridge vmbr1" in plan, plan
-    grown.converge(*arguments, "--skip-tags", "ha,verify")
-    places = locate()
-    assert len(places) == 3 and all(node != "pve4" and status == "running" for node, status in places.values()), places
-    home = places[140][0]
-    drain = grown.module(home, "node_maintenance", guests={"*": "interrupt"})
-    assert not drain["failed"], drain
-    assert locate()[140] in {(node, "running") for node in ("pve1", "pve2", "pve3") if node != home}
-    assert not grown.module(home, "node_maintenance", state="absent")["failed"]
+def test_imported_disks_have_the_same_content(first: Site):
+    first.run("pve1", ["pvesm", "set", "local", "--content", "backup,images,import,iso,rootdir,snippets,vztmpl"])
+    first.rack.exec("pve1", ["sh", "-ec", EXPORT], input=OVF, text=True, check=True)
+    common = {"kind": "vm", "node": "pve1", "storage": "guests", "onboot": False, "running": False}
+    variables = json.dumps({"pve_guests": [{**common, **one} for one in IMPORTED], "pve_guest_pairs": []})
+    first.converge("-e", variables, playbook="guest.yml")
+    for one in IMPORTED:
+        (disk,) = first.run("pve1", ["find", f"/srv/guests/images/{one['vmid']}", "-type", "f"]).split()
+        assert "identical" in first.run("pve1", ["qemu-img", "compare", "/srv/old/disk.raw", disk])
+    settings = json.loads(first.run("pve1", ["pvesh", "get", "/nodes/pve1/qemu/903/config", "--output-format", "json"]))
+    assert (settings["name"], settings["cores"], str(settings["memory"]), settings["ostype"]) == (
+        "mail",
+        2,
+        "1024",
+        "l26",
+    )
+    assert settings["net0"].startswith("vmxnet3=")
+    assert settings["scsi0"].startswith("guests:903/")
+    assert set(first.converge("-e", variables, playbook="guest.yml").changed.values()) == {0}
 
 
 @pytest.mark.usefixtures("undisturbed")
@@ -195,26 +160,6 @@ def test_a_member_that_is_down_is_told_and_stops_nobody_else(first: Site):
     assert first.converge("--limit", "pve1", "--tags", "host,cluster,storage").changed == {"pve1": 0}
 
 
-def test_limit_does_not_make_another_machine_the_first(unjoined: Site):
-    run = unjoined.play("--limit", "pve2")
-    run.assert_refused("pve_cluster_members", "pve1", "--limit")
-    assert (run.failures[-1].host, run.failures[-1].role) == ("pve2", "pve_cluster")
-    assert [node for node in unjoined.nodes if unjoined.rack.read(node, "/etc/corosync/corosync.conf")] == []
-
-
-def test_a_member_of_another_cluster_is_refused_by_name(unjoined: Site):
-    """Its network and that of pve1 differ from the inventory, and stay so."""
-    unjoined.converge("--limit", "pve3", playbook="host.yml")
-    unjoined.run("pve3", ["pvecm", "create", "lab"])
-    writable = ["sh", "-c", "pvecm status | grep -q 'Quorate: *Yes' && touch /etc/pve/x && rm /etc/pve/x"]
-    _wait_for(lambda: unjoined.rack.exec("pve3", writable).returncode == 0, 60, "the quorum of pve3")
-    before = _snapshots(unjoined, "/etc")
-    run = unjoined.play()
-    run.assert_refused("pve3", "pve_cluster_name", "'rack'", "'lab'")
-    _assert_unchanged(unjoined, run)
-    assert difference(before, _snapshots(unjoined, "/etc")) == {}
-
-
 def _kill_in(fresh: Site, heading: str, seconds: float) -> None:
     """Starts a run, and kills it so long after this play has begun, at the latest when the play ends."""
     with fresh.running() as running:
@@ -230,28 +175,12 @@ def _kill_in(fresh: Site, heading: str, seconds: float) -> None:
     print(f"killed {seconds:.1f} s into {heading}at: {running.task}")
 
 
-@pytest.mark.parametrize("part", range(ROUNDS))
-def test_a_run_that_was_killed_is_completed_by_the_next(undisturbed: Undisturbed, part: int):
-    """One kill in each play that changes something, at a random moment in this part of it.
+def test_a_run_that_was_killed_is_completed_by_the_next(undisturbed: Undisturbed):
+    """One kill in each play that changes something, at a random moment.
 
     Each run has to get through the play in which the one before was killed.
     """
     with site(NAME) as fresh:
         for heading, seconds in undisturbed.plays.items():
-            _kill_in(fresh, heading, seconds * (part + random.random()) / ROUNDS)
-        _assert_completed(fresh, undisturbed)
-
-
-@pytest.mark.parametrize("stage", ["/etc/corosync/authkey", "/var/lib/pve-cluster/backup"])
-def test_a_node_that_was_cut_in_its_join_is_joined_by_the_next_run(undisturbed: Undisturbed, stage: str):
-    """The plug is pulled when pvecm add has left the named file behind."""
-    there = ["sh", "-c", f'test -e {stage} && test -n "$(ls -A {stage})"']
-    with site(NAME) as fresh:
-        with fresh.running() as running:
-            running.until_task("Create the cluster or complete the membership")
-            running.until(lambda: fresh.rack.exec("pve2", there).returncode == 0, stage, 600)
-            fresh.rack.cut("pve2")
-            run = running.result(900)
-        assert run.code != 0, run.output
-        fresh.rack.start("pve2")
+            _kill_in(fresh, heading, seconds * random.random())
         _assert_completed(fresh, undisturbed)

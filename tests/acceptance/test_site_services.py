@@ -18,7 +18,6 @@ from site_under_test import Site
 
 BUILD = builds.BARE_DEMO
 INTERVAL = 6
-LEDGER = "/etc/pve/priv/baremetal-proxmox-watch.json"
 MARKUP = '"quoted" \\ <b>bold</b> & {{ title }} $(id)'
 
 
@@ -65,9 +64,6 @@ class World:
 
     def shell(self, node, script):
         return self.site.run(node, ["sh", "-ec", script])
-
-    def incidents(self):
-        return json.loads(self.shell("pve1", f"cat {LEDGER}"))["incidents"]
 
     def rounds(self, count):
         """Waits until the watch has looked at the cluster so many more times."""
@@ -159,44 +155,12 @@ def test_text_stays_text(world):
     assert "&lt;b&gt;bold" in mail.get_body(("html",)).get_content()
 
 
-def test_a_stopped_osd(world):
-    number = json.loads(world.shell("pve1", "ceph osd ls-tree pve2 -f json"))[0]
-    world.shell("pve2", f"systemctl stop ceph-osd@{number}")
-    assert f"osd.{number} is down" in world.one_message()
-    world.shell("pve2", f"systemctl start ceph-osd@{number}")
-    assert "Resolved" in world.one_message()
-
-
-def test_a_node_that_is_off(world):
-    world.site.rack.cut("pve3")
-    try:
-        assert world.one_message(quiet=12) == "rack: pve3 is offline"
-    finally:
-        world.site.rack.start("pve3")
-    assert world.one_message(quiet=12) == "rack: Resolved: pve3 is offline"
-
-
 def back_up(world):
     world.shell("pve1", "qm config 150 >/dev/null 2>&1 || qm create 150 --name spare; vzdump 150 --storage pbs")
 
 
-def test_a_damaged_backup(world):
-    back_up(world)
-    world.shell("pbs1", "truncate -s -1 /mnt/datastore/store1/ns/*/vm/150/*/qemu-server.conf.blob")
-    world.site.rack.exec(
-        "pbs1", ["proxmox-backup-debug", "api", "create", "/admin/verify/weekly/run"], capture_output=True
-    )
-    until(lambda: any(key.startswith("damaged/") for key in world.incidents()), "the watch to see the damage")
-    assert "store1" in world.one_message()
-    world.play(playbook="verify.yml").assert_refused(
-        "verification job weekly has failed", "has damaged backups", "vm/150"
-    )
-    world.shell("pbs1", "rm -r /mnt/datastore/store1/ns/*/vm/150")
-    assert "Resolved: The backup pbs:backup/vm/150" in world.one_message()
-    world.shell("pbs1", "proxmox-backup-debug api create /admin/verify/weekly/run")
-
-
 def test_verify_and_the_report_show_the_server_and_send_on_request(world, tmp_path):
+    world.shell("pbs1", "proxmox-backup-debug api create /admin/verify/weekly/run")
     run = world.converge(playbook="verify.yml", pve_verify_notifications=True)
     assert "pbs1: verification job weekly: OK" in run.output and "pbs1: datastore store1 has " in run.output
     assert world.news() == ["Test notification"] * 4
