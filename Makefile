@@ -34,7 +34,7 @@ BROWSER_PACKAGES := chromium
 
 .PHONY: help
 help: ## this list
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 17
+	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 20
 
 # ---- what everything needs
 
@@ -398,6 +398,10 @@ acceptance: metal ## the long tests that have not passed on this code (hours): [
 .PHONY: acceptance-list
 acceptance-list: ## their last results
 	@$(ACCEPTANCE) --list $(FILES)
+
+.PHONY: acceptance-package
+acceptance-package: setup ## the long tests of the stand-in and the rehearsal, with the same options
+	@$(ACCEPTANCE) --directory rehearsal/long_tests --state $(STATE)/acceptance-package $(call flag,$(AGAIN),--again) $(FILES)
 
 .PHONY: bench
 bench: setup ## how long things take, on one rack

@@ -21,6 +21,7 @@ ONLY_IF_USED = (
     ".github/*",
     "changelogs/*",
     "docs/*",
+    "rehearsal/long_tests/*",
     "rehearsal/tests/*",
     "tests/*.py",
     "tests/baseline.sh",

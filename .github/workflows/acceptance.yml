@@ -61,3 +61,28 @@ jobs:
         timeout-minutes: 230
       - if: failure()
         run: cat ".rack/acceptance/$NAME.log"
+
+  package:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    # The Makefile installs Debian packages, and the rack needs namespaces, cgroups and loop devices
+    container:
+      image: debian:12
+      options: --init --privileged --cgroupns=host
+      volumes:
+        - /dev:/dev
+        - /lib/modules:/lib/modules:ro
+    steps:
+      - name: Install git and make
+        run: |
+          apt-get update -q
+          apt-get install -yq --no-install-recommends ca-certificates git kmod make procps
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: make acceptance-package
+        timeout-minutes: 230
+      - if: failure()
+        run: cat .rack/acceptance-package/*.log

@@ -12,19 +12,16 @@ from pve_rehearsal.rack import backend, host, state
 from pve_rehearsal.rack.metal import accelerator
 from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import load_spec
-from saved_racks import SavedRacks
+from saved_racks import SavedRacks, prefer_memory
 from used_code import Checkout
 
 ROOT = Path(__file__).resolve().parents[2]
-# For the files and the processes of the largest rack
-ENOUGH_MEMORY = 20 * 2**30
 
 
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "qemu: the file starts QEMU machines")
     config.addinivalue_line("markers", "kvm: emulated machines are too slow for the file")
-    if os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") >= ENOUGH_MEMORY:
-        os.environ.setdefault("RACK_IN_MEMORY", "1")
+    prefer_memory()
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 import json
+import os
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -20,6 +21,13 @@ from pve_rehearsal.rack.rack import Rack
 MAX_AGE = 24 * 3600
 # The machines have the stand-in installed, so a fix of it never reaches a saved rack
 INSTALLED = ("rehearsal/src/pve_rehearsal/standin/*",)
+# For the files and the processes of the largest rack
+ENOUGH_MEMORY = 20 * 2**30
+
+
+def prefer_memory() -> None:
+    if os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") >= ENOUGH_MEMORY:
+        os.environ.setdefault("RACK_IN_MEMORY", "1")
 
 
 @dataclass(frozen=True)

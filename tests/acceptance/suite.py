@@ -143,6 +143,7 @@ def _counts(report: Path) -> dict[str, int]:
 def main(words: list[str], directory: Path = HERE) -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--state", type=Path, required=True, help="the directory for results and logs")
+    parser.add_argument("--directory", type=Path, default=directory, help="the directory with the tests")
     parser.add_argument("--since", default="", help="leave out the files that passed at this commit or a later one")
     parser.add_argument("--again", action="store_true", help="also run the files that have passed")
     parser.add_argument("--qemu", choices=("0", "1"), help="only the files without QEMU machines, or with them")
@@ -152,7 +153,7 @@ def main(words: list[str], directory: Path = HERE) -> int:
     arguments = parser.parse_args(words)
     # A job in the background ignores this signal, and pytest would inherit that
     signal.signal(signal.SIGINT, signal.default_int_handler)
-    suite = Suite(directory, arguments.state, arguments.limit)
+    suite = Suite(arguments.directory.resolve(), arguments.state, arguments.limit)
     names = [Path(name).stem.removeprefix("test_") for name in arguments.names] or suite.names
     if unknown := [name for name in names if name not in suite.names]:
         parser.error(f"there is no file for {', '.join(unknown)}. Choose from: {' '.join(suite.names)}")

@@ -53,7 +53,7 @@ def test_call(call: golden.Call, answers: Answers) -> None:
         pytest.skip("not implemented yet")
     if call.name in NEEDS_CEPH:
         assert missing or (status == 500 and WITHOUT_CEPH.fullmatch(reason)), f"{status} {reason}"
-        pytest.skip("needs Ceph: tests/acceptance")
+        pytest.skip("needs Ceph: rehearsal/long_tests")
     assert status == call.status, f"{status} {reason}: {body}"
     if status >= 400:
         assert body == call.answer

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from ceph_under_test import DISKS, SPARE, Ceph, ceph, wait_for
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "conformance"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/conformance"))
 import compare
 import golden
 
