@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
-import subprocess
 import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -20,7 +18,6 @@ SPEC = ROOT / "tests/rack/specs/ceph.yml"
 NETWORK = "10.98.0.0/24"
 DISKS = ("/dev/sdb", "/dev/sdc")
 SPARE = "/dev/sdd"
-OBJECTS = range(8)
 CLUSTER_ONLY = ("--tags", "network,host,cluster")
 # Calls of the API in one process on a node: [method, path, params] a line in, [status, body] a line out.
 CALLER = r"""
@@ -114,14 +111,6 @@ class Ceph:
             and all(state["state_name"] == "active+clean" for state in groups)
         )
 
-    def variables(self, node: str) -> dict[str, Any]:
-        """What the inventory says of a machine, not templated."""
-        done = subprocess.run(
-            ["ansible-inventory", "-i", "inventories/rack", "--host", node],
-            cwd=ROOT, env={**os.environ, "RACK_NAME": self.site.rack.name}, capture_output=True, text=True, check=True,
-        )  # fmt: skip
-        return json.loads(done.stdout)
-
     def settle(self, what: str = "a clean Ceph", seconds: float = 180) -> None:
         wait_for(self.clean, what, seconds)
 
@@ -133,70 +122,9 @@ def wait_for(condition: Callable[[], bool], what: str, seconds: float) -> None:
         time.sleep(1)
 
 
-def wishes(made: Ceph, name: str) -> list[dict[str, Any]]:
-    return made.variables(made.nodes[0]).get(name, [])
-
-
-def disks_of(made: Ceph, node: str) -> list[dict[str, Any]]:
-    """What the inventory gives to Ceph, the names of disks filled in; the third disk is not among them."""
-    return [{"device": name} for name in made.variables(node)["rack_disks"][:2]]
-
-
 def osds(made: Ceph) -> list[dict[str, Any]]:
     """Rows of the OSD map: osd, uuid, up, in."""
     return made.json("osd", "dump")["osds"]
-
-
-def unchanged(made: Ceph, playbook: str = "ceph.yml") -> None:
-    """The next run finds nothing to do, and sends no request that is not a read."""
-    writes = {node: made.site.writes(node) for node in made.nodes}
-    run = made.site.converge(playbook=playbook)
-    assert run.changed == dict.fromkeys(made.nodes, 0), run.output
-    assert {node: made.site.writes(node) for node in made.nodes} == writes
-
-
-def whole(made: Ceph) -> None:
-    """Everything that the inventory asks for is there and works."""
-    status = made.json("status")
-    nodes, disks = made.nodes, [disk for node in made.nodes for disk in disks_of(made, node)]
-    assert sorted(status["quorum_names"]) == nodes
-    managers = made.json("mgr", "dump")
-    assert sorted([managers["active_name"], *(row["name"] for row in managers["standbys"])]) == nodes
-    assert [(row["up"], row["in"]) for row in osds(made)] == [(1, 1)] * len(disks)
-    assert sorted(row["osd"] for row in osds(made)) == list(range(len(disks))), "no number is lost or doubled"
-    pools = {row["pool_name"]: row for row in made.json("osd", "pool", "ls", "detail")}
-    for wish in wishes(made, "pve_ceph_pools"):
-        if "erasure_coding" in wish:
-            assert {f"{wish['name']}-data", f"{wish['name']}-metadata"} <= pools.keys()
-            assert pools[f"{wish['name']}-data"]["erasure_code_profile"]
-        else:
-            row = pools[wish["name"]]
-            assert (row["size"], row["min_size"]) == (wish.get("size", 3), wish.get("min_size", 2))
-    filesystems = {row["mdsmap"]["fs_name"]: row["mdsmap"] for row in made.json("fs", "dump")["filesystems"]}
-    assert filesystems.keys() == {wish["name"] for wish in wishes(made, "pve_ceph_filesystems")}
-    for mdsmap in filesystems.values():
-        assert [entry["state"] for entry in mdsmap["info"].values()] == ["up:active"]
-    standbys = made.json("fs", "dump")["standbys"]
-    assert len(standbys) == len(wishes(made, "pve_ceph_mds")) - len(filesystems)
-    accepted = set(made.variables(nodes[0]).get("pve_ceph_health_accept", []))
-    assert set(made.json("health", "detail")["checks"]) <= accepted
-
-
-def write_objects(made: Ceph) -> str:
-    """Objects in a replicated pool of the inventory; the command that compares them all."""
-    pool = next(wish["name"] for wish in wishes(made, "pve_ceph_pools") if "erasure_coding" not in wish)
-    made.run(
-        "pve1",
-        "mkdir -p /root/objects; for n in "
-        + " ".join(map(str, OBJECTS))
-        + f"; do head -c 1M /dev/urandom > /root/objects/$n; rados -p {pool} put object-$n /root/objects/$n; done;"
-        + " cd /root/objects; sha256sum * > /root/objects.sha256",
-    )
-    reads = " ".join(map(str, OBJECTS))
-    return (
-        "mkdir -p /root/again; cd /root/again; rm -f *;"
-        f" for n in {reads}; do rados -p {pool} get object-$n $n; done; sha256sum -c --quiet /root/objects.sha256"
-    )
 
 
 def set_up(ceph: Ceph) -> None:

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import subprocess
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
-from ceph_under_test import CLUSTER_ONLY, NETWORK, Ceph, wait_for
+from ceph_under_test import CLUSTER_ONLY, NETWORK, Ceph
 from pve_rehearsal.rack import disks as names
 from pve_rehearsal.rack.metal import qemu
 from pve_rehearsal.rack.rack import Rack
@@ -92,47 +91,6 @@ def made(ceph: Ceph, **options: Any) -> dict[str, Any]:
 
 def rows(ceph: Ceph) -> dict[int, dict[str, Any]]:
     return {row["osd"]: row for row in ceph.json("osd", "dump")["osds"]}
-
-
-def has_answer(ceph: Ceph) -> bool:
-    return ceph.command(NODE, ["ceph", "-s", "--connect-timeout", "5"])[1] == 0
-
-
-def monitor_has_crashed(ceph: Ceph) -> bool:
-    """Of the bug in Ceph that docs/troubleshooting.md describes, since the node has booted."""
-    return "num_down_in_osds <= num_in_osds" in ceph.run(NODE, f"journalctl -b -u ceph-mon@{NODE}")
-
-
-def osds_have_booted(ceph: Ceph) -> bool:
-    """Asks the daemons that run: the monitor may still count them as up from before."""
-    units = ceph.run(NODE, "systemctl list-units --state=running --plain --no-legend 'ceph-osd@*'")
-    states = [
-        ceph.command(NODE, ["ceph", "daemon", f"osd.{number}", "status"])[0]
-        for number in re.findall(r"ceph-osd@(\d+)", units)
-    ]
-    return all('"state": "active"' in state for state in states)
-
-
-def revive_monitor(ceph: Ceph) -> None:
-    """The steps of docs/troubleshooting.md."""
-    ceph.run(NODE, "systemctl stop ceph-osd.target")
-    ceph.run(NODE, "systemctl reset-failed 'ceph-mon@*' && systemctl restart ceph-mon.target")
-    wait_for(lambda: has_answer(ceph), "an answer of Ceph", 120)
-    for number, row in rows(ceph).items():
-        if "new" in row["state"]:
-            ceph.run(NODE, f"ceph osd out {number}")
-    ceph.run(NODE, "systemctl start ceph-osd.target")
-
-
-def pull_the_plug(ceph: Ceph) -> None:
-    """And start the node again. Its OSDs race: if an old one boots before a new one, Ceph's monitor can crash."""
-    ceph.site.rack.cut(NODE)
-    ceph.site.rack.start(NODE)
-    ceph.command(NODE, ["systemctl", "is-system-running", "--wait"])
-    wait_for(lambda: monitor_has_crashed(ceph) or osds_have_booted(ceph), "the boot of the OSDs", 120)
-    if monitor_has_crashed(ceph):
-        print("the monitor has crashed")
-        revive_monitor(ceph)
 
 
 def gone(ceph: Ceph, indices: Sequence[int]) -> None:

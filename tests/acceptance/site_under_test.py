@@ -300,18 +300,6 @@ class Site:
         result = json.JSONDecoder().raw_decode(text)[0]
         return {**result, "failed": "FAILED" in state, "diff": diff, "warnings": warnings}
 
-    def kill_after(self, seconds: float, *arguments: str, playbook: str = "site.yml") -> str | None:
-        """Start a playbook and kill it, workers and all, after so many seconds.
-
-        The task at which it was; None if it had succeeded before that.
-        """
-        with self.running(*arguments, playbook=playbook) as running:
-            if not running.ends_within(seconds):
-                return running.task
-            run = running.result()
-        assert run.code == 0, run.output
-        return None
-
     def run(self, node: str, command: Sequence[str]) -> str:
         done = self.rack.exec(node, command, capture_output=True, text=True)
         assert done.returncode == 0, f"{node}: {command}: {done.stdout}{done.stderr}"

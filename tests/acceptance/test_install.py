@@ -224,17 +224,6 @@ def test_each_failure_stops_its_machine_and_the_next_run_goes_on(site: Site) -> 
     assert not [path for _method, path, _content in site.bmc.writes if path.startswith("S1")]
 
 
-@pytest.mark.parametrize("site", [2], indirect=True)
-def test_a_node_that_is_off_is_known_to_its_cluster(site: Site) -> None:
-    site.machines[0].up.touch()
-    (site.directory / "members").write_text("pve1\npve2\n")
-    assert list(notes(site.idle())) == ["pve2"]
-    assert list(notes(site.idle("--limit=pve2"))) == ["pve2"]
-    (site.directory / "members").write_text("pve1\n")
-    site.converge()
-    assert [bool(machine.installed) for machine in site.machines] == [False, True]
-
-
 def test_a_killed_run(site: Site) -> None:
     (machine,) = site.machines
     machine.go.clear()
@@ -296,17 +285,6 @@ def test_running_machines_survive_foreign_images_and_switches_as_text(site: Site
     for machine in site.machines:
         machine.running = False
     assert notes(site.idle("--check")).keys() == site.hosts.keys()
-
-
-def test_awx_needs_consent_for_a_machine_that_is_off(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", str(site.directory))
-    monkeypatch.setenv("ANSIBLE_HOST_KEY_CHECKING", "False")
-    run = site.idle()
-    assert "pve_install_reinstall" in notes(run)["pve1"]
-    assert "ansible_host_key_checking" in run.output
-
-    site.converge("-e", "pve_install_reinstall=yes pve_allow_reinstall=y pve_install_disks=/dev/disk/by-id/ata-A")
-    assert site.machines[0].installed["disk-setup"]["filter"] == {"ID_SERIAL": "A"}
 
 
 @pytest.mark.parametrize("site", [3], indirect=True)

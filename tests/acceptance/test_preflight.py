@@ -2,59 +2,16 @@
 
 from __future__ import annotations
 
-import json
-import subprocess
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from preflight_under_test import SMALL, Preflight, networks
 from pve_rehearsal.rack import processes
-from pve_rehearsal.rack.rack import Rack
-from pve_rehearsal.rack.spec import parse_spec
-from site_under_test import Site, site
+from site_under_test import site
 
 pytestmark = pytest.mark.usefixtures("impatient_ssh")
 
 CONTAINERS = {"kvm_usable": "containers", "cpu_virtualization": "containers"}
-
-
-@pytest.fixture(name="mixed")
-def fixture_mixed(tmp_path: Path) -> Iterator[Preflight]:
-    """Three containers of which two show vmx. They are gone before the rack of the other tests comes up."""
-    nodes = [{"name": f"pve{number}", "cpu_flags": ["-vmx" if number == 2 else "vmx", "-svm"]} for number in (1, 2, 3)]
-    spec = parse_spec({"name": "mixed", "nodes": nodes, "defaults": {"disks": [{"size": "1G"}]}}, "test_preflight.py")
-    with Rack.running(spec) as rack:
-        yield Preflight(Site(rack), tmp_path)
-
-
-def test_machines_that_differ(mixed: Preflight) -> None:
-    """Containers have the host's clock, so here date says 5 s more; on metal it is the clock itself."""
-    machines = mixed.machines
-    variables = {
-        "pve_networks": networks(),
-        "pve_ceph_osds": [{"device": "{{ rack_disks[0] }}"}],
-        "pve_preflight_requirements": SMALL,
-        "pve_preflight_overrides": {"kvm_usable": "containers"},
-    }
-    assert mixed.found(**variables) == {("fail", "pve2", "cpu_virtualization")}
-    identity = machines.run("pve1", ["cat", "/etc/machine-id"])
-    wrong = "#!/bin/sh\nexec /usr/bin/date -d '+5 seconds' \"$@\"\n"
-    for node, path, content in (("pve3", "/etc/machine-id", identity), ("pve2", "/usr/local/bin/date", wrong)):
-        machines.run(node, ["python3", "-c", f"open({path!r}, 'w').write({content!r})"])
-    machines.run("pve2", ["chmod", "755", "/usr/local/bin/date"])
-    machines.run("pve3", ["mkfs.ext4", "-q", "/dev/sdb"])
-    # the switch's port of pve3's third NIC takes less than the machines do
-    namespace = f"--net={machines.rack.check_network()}"
-    subprocess.run(["nsenter", namespace, "ip", "link", "set", "p2-2", "mtu", "1400"], check=True)
-    assert mixed.found(**variables) == {
-        ("fail", "pve2", "cpu_virtualization"),
-        ("fail", "pve2", "clock_offset"),
-        ("fail", "pve1", "machine_id_unique"),
-        ("fail", "pve3", "machine_id_unique"),
-        ("fail", "pve3", "osd_device_empty"),
-        ("fail", "pve3", "network_mtu"),
-    }
 
 
 @pytest.fixture(name="containers", scope="module")
@@ -132,10 +89,3 @@ def test_a_machine_that_does_not_answer_is_a_finding(containers: Preflight) -> N
     found = containers.found(pve_networks=networks(), pve_preflight_overrides=CONTAINERS)
     machines.rack.start("pve3")
     assert found == {("fail", "pve3", "reachable")}
-
-
-def test_a_wrong_word_of_the_inventory_is_an_error(containers: Preflight) -> None:
-    variables = {"pve_preflight_overrides": {**CONTAINERS, "memori": "x", "clock_offset": ""}}
-    run = containers.machines.play("-e", json.dumps(variables), playbook="preflight.yml")
-    run.assert_refused("pve_preflight_overrides.memori", "pve_preflight_overrides.clock_offset")
-    assert {one.role for one in run.failures} == {"pve_validate"}

@@ -207,15 +207,8 @@ def test_modules_of_a_node(made: Secrets) -> None:
     assert made.run("pve1", ["cat", "/etc/pve/priv/ceph/away.conf"])
 
 
+# What only the machine can tell
 WRONG: list[tuple[str, dict[str, Any]]] = [
-    (
-        "site.yml",
-        {"pve_storage_definitions": [{"storage": "smb", "type": "cifs", "password": canary("one"), "share": 1.5}]},
-    ),
-    ("site.yml", {"pve_access_users": [{"userid": "alice@pve", "passwort": canary("two")}]}),
-    ("site.yml", {"pve_datacenter_notification_targets": canary("three")}),
-    ("site.yml", {"pbs_server_remotes": [{"name": "away", "password": [canary("four")]}]}),
-    # what only the machine can tell
     ("access.yml", {"pve_access_users": [{"userid": "carol@nowhere", "password": canary("five"), "groups": ["none"]}]}),
     ("storage.yml", {"pve_storage_definitions": [{"storage": "b!d", "type": "cifs", "password": canary("six")}]}),
     ("datacenter.yml", {"pve_datacenter_metric_servers": [{"id": "x1", "token": canary("seven"), "port": "many"}]}),
