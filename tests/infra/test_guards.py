@@ -148,7 +148,7 @@ class TestOnlyCopy:
         site.refuses("pve1", "cluster_power", ["POOL_NO_REDUNDANCY"], state="stopped", confirm="rack", patience=5)
 
     def test_osd_stays_until_its_data_has_moved(self, site):
-        """tests/acceptance/test_ceph_removal.py goes on until the data has moved."""
+        """tests/acceptance/test_ceph.py goes on until the data has moved."""
         before = site.state("pve1")["osds"]
         site.shell("pve1", "ceph osd set nobackfill; ceph osd set norecover")
         try:
