@@ -76,6 +76,7 @@ while True:
 @pytest.fixture(scope="module", name="made")
 def fixture_made(rack: Rack) -> Site:
     made = Site(rack)
+    share_storage(made)
     made.converge()
     start_machines(made)
     return made
@@ -87,9 +88,16 @@ def fixture_home(made: Site) -> dict[int, tuple[str, str, str]]:
     return guests(made)
 
 
+def share_storage(made: Site) -> None:
+    """The stand-in only shows a volume on all nodes if its storage was shared when the volume was created."""
+    made.run("pve1", ["pvesm", "set", "guests", "--shared", "1"])
+    move = ["--disk", "scsi0", "--storage", "guests", "--delete", "1"]
+    for vmid, (node, _state, _tags) in guests(made).items():
+        made.run(node, ["pvesh", "create", f"/nodes/{node}/qemu/{vmid}/move_disk", *move])
+
+
 def start_machines(made: Site) -> None:
     """The HA manager moves the first one. One has a disk that only its node has, and one a device."""
-    made.run("pve1", ["pvesm", "set", "guests", "--shared", "1"])
     made.run("pve1", ["pvesm", "add", "dir", "scratch", "--path", "/srv/scratch", "--content", "images"])
     made.run("pve1", ["pvesh", "set", "/cluster/ha/resources/vm:110", "--state", "started"])
     made.run("pve1", ["pvesh", "create", "/nodes/pve1/qemu", "--vmid", "131", "--name", "vm131"])
