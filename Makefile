@@ -29,7 +29,7 @@ export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 export ANSIBLE_COLLECTIONS_PATH := $(STATE)/collections
 
 HOST_PACKAGES := debian-archive-keyring git gnupg iproute2 mmdebstrap mount openssh-client python3 python3-venv systemd-container util-linux wget xorriso zstd
-METAL_PACKAGES := bzip2 dnsmasq-base e2fsprogs ipxe ovmf qemu-system-x86 qemu-utils xz-utils
+METAL_PACKAGES := bzip2 dnsmasq-base e2fsprogs ipxe ovmf qemu-system-x86 qemu-utils slirp4netns xz-utils
 BROWSER_PACKAGES := chromium
 
 .PHONY: help
@@ -115,6 +115,16 @@ demo-net: ## run a command in the networks of the demo: CMD='curl …'
 .PHONY: demo-down
 demo-down: setup ## take the demo down
 	@python3 -m rack down $(RACK_NAME)
+
+# ---- the official ISO
+
+.PHONY: official
+official: metal ## install, deploy and test three QEMU machines with Proxmox's ISO, see docs/official.md: [ISO=file] [STANDIN=1]
+	@exec python3 -m official --iso="$${ISO-}" --mirror="$${MIRROR-}" $(call flag,$(STANDIN),--stand-in)
+
+.PHONY: official-down
+official-down: setup ## remove the machines that a failed run has kept
+	@python3 -m rack down official
 
 # ---- the rehearsal
 
@@ -276,7 +286,7 @@ types: tools
 	mypy --cache-dir $(STATE)/mypy $$files
 	files=$$(git ls-files -co --exclude-standard 'rehearsal/src/*.py' | grep -vxFf tools/untyped.txt)
 	MYPYPATH=rehearsal/src:rehearsal/src/pve_rehearsal/standin:tests mypy --cache-dir $(STATE)/mypy-rehearsal $$files \
-	  tests/affected.py tests/used_code.py tests/acceptance/suite.py tests/acceptance/saved_racks.py
+	  tests/affected.py tests/used_code.py tests/acceptance/suite.py tests/acceptance/saved_racks.py tests/official/*.py
 
 .PHONY: unit
 unit: tools

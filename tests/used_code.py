@@ -26,6 +26,7 @@ ONLY_IF_USED = (
     "tests/*.py",
     "tests/baseline.sh",
     "tests/inventories/*",
+    "tests/official/*",
     "tests/sanity/*",
     "tests/unit/*",
     "tools/*.py",

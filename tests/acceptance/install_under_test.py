@@ -1,50 +1,15 @@
-"""What a site has around bare QEMU machines. As a program: pyghmi's IPMI simulator for the machine RACK NODE."""
+"""Boots bare QEMU machines from the network. As a program: pyghmi's IPMI simulator for the machine RACK NODE."""
 
 from __future__ import annotations
 
-import contextlib
-import subprocess
 import sys
-from collections.abc import Iterator
-from pathlib import Path
 
-from pve_rehearsal.rack import kernel, network
 from pve_rehearsal.rack.machine import node_dir
 from pve_rehearsal.rack.metal import machine
 from pve_rehearsal.rack.rack import Rack
 from pyghmi.ipmi import bmc
 
 IPMI_USER, IPMI_PASSWORD, IPMI_PORT = "admin", "secret-of-the-bmc", 6230
-
-
-@contextlib.contextmanager
-def inside(rack: Rack) -> Iterator[None]:
-    """In the rack's network, with all threads and processes that begin meanwhile."""
-    with open("/proc/thread-self/ns/net") as own, open(network.handle(rack.directory)) as its:
-        kernel.setns(its.fileno(), kernel.CLONE_NEWNET)
-        try:
-            yield
-        finally:
-            kernel.setns(own.fileno(), kernel.CLONE_NEWNET)
-
-
-@contextlib.contextmanager
-def addresses(directory: Path, lines: str = "") -> Iterator[None]:
-    """A DHCP server for the installer."""
-    (directory / "dnsmasq.conf").write_text(lines)
-    command = ["dnsmasq", "--keep-in-foreground", f"--conf-file={directory}/dnsmasq.conf", "--port=0", "--user=root"]
-    command += ["--dhcp-range=10.99.0.200,10.99.0.220", f"--dhcp-leasefile={directory}/leases", "--pid-file="]
-    with running([*command, "--log-dhcp", f"--log-facility={directory}/dnsmasq.log"]):
-        yield
-
-
-@contextlib.contextmanager
-def running(command: list[str]) -> Iterator[None]:
-    with subprocess.Popen(command) as server:
-        try:
-            yield
-        finally:
-            server.terminate()
 
 
 def network_first(rack: Rack, node: str, method: str = "pxe") -> None:

@@ -1,6 +1,6 @@
 """install.yml over the network: QEMU machines with SeaBIOS and OVMF, dnsmasq with the lines of the run, iPXE, and IPMI.
 
-The image is that of test_install_metal.py. Every machine tries the network before its disk.
+The image has the rack's installer (rack/metal/install). Every machine tries the network before its disk.
 """
 
 import os
@@ -11,6 +11,7 @@ import sys
 import install_under_test as around
 import pytest
 import yaml
+from official import gateway
 from pve_rehearsal.rack import host, network, state
 from pve_rehearsal.rack.image import ImageStore
 from pve_rehearsal.rack.machine import node_dir
@@ -37,8 +38,8 @@ SPEC = {
 def fixture_rack():
     with (
         Rack.running(parse_spec(SPEC, "the test", "acceptance-netboot")) as rack,
-        around.inside(rack),
-        around.running([sys.executable, around.__file__, rack.name, "pve1"]),
+        gateway.inside(rack),
+        gateway.running(rack, [sys.executable, around.__file__, rack.name, "pve1"]),
     ):
         yield rack
 
@@ -119,7 +120,7 @@ def test_only_bare_machines_of_the_inventory_are_installed(rack, tmp_path):
     lines = re.findall(r"(?m)^ *((?:dhcp|tftp|enable)-\S+)$", play(tmp_path, "--check").output)
     assert [rack.leader(name) for name in NODES] == [None] * 3
     once = {**dict.fromkeys(NODES, 1), "stranger": 0}
-    with around.addresses(tmp_path, "\n".join(lines)):
+    with gateway.dhcp_server(rack, tmp_path, lines):
         first = play(tmp_path, meanwhile=by_hand)
         assert "No installation is waiting for the machine with serial number S stranger" in first.output
         assert installers_booted(rack) == once

@@ -296,7 +296,7 @@ def test_the_monitor_speaks_qmp(tmp_path):
 
 
 def test_a_bare_machine_boots_a_cd_only_when_told() -> None:
-    spec = parse({"bare": True})
+    spec = parse({"bare": True}, installed=True)
     directory = Path("/rack/nodes/n1")
     usual = qemu.command(spec, spec.nodes[0], directory, "../../cables", False, NOW)
     words = qemu.command(spec, spec.nodes[0], directory, "../../cables", False, NOW, "/tmp/proxmox.iso")
@@ -304,6 +304,17 @@ def test_a_bare_machine_boots_a_cd_only_when_told() -> None:
         "scsi-cd,bus=scsi.0,scsi-id=20,drive=cd,bootindex=0",
         "scsi-hd,bus=scsi.0,scsi-id=21,drive=payload,serial=payload",
     ]
+
+
+def test_a_bare_machine_for_another_installer_has_nothing_of_the_rack(tmp_path, monkeypatch) -> None:
+    monkeypatch.setenv("RACK_ACCEL", "tcg")
+    spec = parse({"bare": True, "display": True})
+    Metal(tmp_path, spec).build(tmp_path / "no image", spec.nodes[0], "", "", False)
+    disk = (tmp_path / "nodes/n1/root.raw").stat()
+    assert (disk.st_size, disk.st_blocks) == (64 << 30, 0)
+    words = qemu.command(spec, spec.nodes[0], tmp_path, "../../cables", False, NOW, "/tmp/proxmox.iso")
+    added = [one for one in devices(words) if one not in devices(command({}))]
+    assert added == ["VGA,addr=0x2", "ide-cd,bus=ide.1,drive=cd,bootindex=0"]
 
 
 def test_what_is_installed_has_no_holes(tmp_path: Path) -> None:

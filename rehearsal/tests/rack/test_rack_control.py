@@ -134,6 +134,17 @@ def test_a_rack_may_grow_and_nothing_else():
         rack._adopt(parse_spec({"nodes": 2, "release": "bookworm"}, "test", name="lab"))
 
 
+def test_a_bare_machine_keeps_the_host_key_that_its_installer_reported():
+    rack = make_rack("lab")
+    spec = parse_spec({"defaults": {"bare": True}}, "lab.yml", name="lab", backend="metal")
+    state.write_json(rack.directory / "spec.json", spec.to_dict())
+    rack.trust()
+    assert rack.trusted_key("pve2") is None
+    (rack.directory / "known_hosts").write_text("10.99.0.12 ssh-ed25519 AAAA\n")
+    rack.trust()
+    assert [rack.trusted_key(name) for name in ("pve1", "pve2")] == [None, "ssh-ed25519 AAAA"]
+
+
 def test_a_rack_that_is_off_says_so():
     rack = make_rack("lab")
     assert {node["state"] for node in rack.status()["nodes"].values()} == {"off"}

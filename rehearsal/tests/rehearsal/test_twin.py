@@ -45,6 +45,13 @@ def words(node):
     return " ".join(line.strip() for line in node.network_file.splitlines() if line and line[0] != "#")
 
 
+def test_containers_with_ceph_refuse_the_official_packages(monkeypatch):
+    monkeypatch.setenv("RACK_PROXMOX_REPOSITORY", "file:///mirror")
+    derive([host(1, pve_networks=LAN)])
+    with pytest.raises(RackError, match="containers have neither"):
+        derive([host(1, pve_networks=LAN, pve_ceph_osds=[{"device": "/dev/disk/by-id/ata-A"}])])
+
+
 def test_without_interfaces_a_node_is_as_the_installer_leaves_it():
     made = derive([host(1, pve_networks=LAN)])
     assert made.spec.backend == "container"

@@ -99,6 +99,7 @@ class Node:
     firmware: str = "bios"
     iommu: bool = False
     watchdog: bool = False
+    display: bool = False
     clock: float = 0
     machine_id: str | None = None
     smbios: dict[str, str] = field(default_factory=dict)

@@ -25,6 +25,7 @@ from pve_rehearsal.rack import (
     processes,
     provision,
     proxy,
+    real_repository,
     repository,
     state,
 )
@@ -108,6 +109,7 @@ class Rack:
     @classmethod
     def bring_up(cls, spec: Spec, say: Callable[[str], None] = _quiet) -> Rack:
         """Make everything in `spec` run; what runs already is left alone."""
+        real_repository.check(spec, has_ceph=inventory.for_ceph(spec))
         host.check_root()
         rack = cls(spec.name)
         backend = backends.make(rack.directory, spec)
@@ -210,7 +212,7 @@ class Rack:
         archives = {"debian": mirrors.debian}
         if mirrors.security:
             archives["debian-security"] = mirrors.security
-        real = os.environ.get("RACK_PROXMOX_REPOSITORY", "").rstrip("/")
+        real = real_repository.url()
         directories: list[Path] = []
         if real:
             archives["proxmox"] = real
@@ -396,10 +398,24 @@ class Rack:
         return provision.fingerprint(self.backend.host_key(item))
 
     def trust(self) -> None:
-        """Put the present host keys of all machines into known_hosts."""
-        nodes = [node for node in self.spec.nodes if not node.bare]
-        lines = [f"{node.address} {self.backend.host_key(node)}\n" for node in nodes]
+        """Put the present host keys of all machines into known_hosts. A bare one keeps what its installer reported."""
+        lines = []
+        for node in self.spec.nodes:
+            key = self.trusted_key(node.name) if node.bare else self.backend.host_key(node)
+            if key:
+                lines.append(f"{node.address} {key}\n")
         state.write_atomically(self.directory / "known_hosts", "".join(lines))
+
+    def trusted_key(self, node: str) -> str | None:
+        """`TYPE KEY` of the machine in known_hosts."""
+        file = self.directory / "known_hosts"
+        if not file.exists():
+            return None
+        for line in file.read_text().splitlines():
+            address, _space, key = line.partition(" ")
+            if address == self.spec.node(node).address:
+                return key
+        return None
 
     def _pull_disks(self, node: str) -> Path:
         """Turn a machine off and release its disks. Returns its directory."""

@@ -39,7 +39,7 @@ _SERIAL = re.compile(r"^[A-Za-z0-9_-]{1,20}$")
 _UNITS = {"": 1, "K": 1 << 10, "M": 1 << 20, "G": 1 << 30, "T": 1 << 40}
 
 # What only a machine with a kernel and hardware of its own can have.
-METAL_NODE = {"memory", "cores", "firmware", "iommu", "watchdog", "clock", "smbios", "services", "bare"}
+METAL_NODE = {"memory", "cores", "firmware", "iommu", "watchdog", "display", "clock", "smbios", "services", "bare"}
 METAL_NIC = {"lag", "native", "tagged", "mtu"}
 METAL_DISK = {"bus", "serial", "ssd"}
 METAL_NETWORK = {"mtu", "parent", "vlan"}
@@ -262,6 +262,7 @@ def _hardware(check: _Checker, item: dict[str, Any], where: str) -> dict[str, An
         "iommu": check.boolean,
         "bare": check.boolean,
         "watchdog": check.boolean,
+        "display": check.boolean,
         "machine_id": lambda value, place: check.matching(value, place, _MACHINE_ID, "machine id (32 digits, 0 to f)"),
         "group": lambda value, place: check.one_of(value, place, GROUPS),
         "guests": lambda value, place: _guests(check, value, place),

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from pve_rehearsal.rack import network
+from pve_rehearsal.rack import network, real_repository
 from pve_rehearsal.rack.errors import RackError
 from pve_rehearsal.rack.model import Spec
 from pve_rehearsal.rack.spec import proxmox_for
@@ -140,4 +140,5 @@ def derive(name: str, inventories: list[list[Host]], release: str, backend: str 
     )
     installed = backend == "metal" and all(named)
     spec = Spec(name, release, networks, nodes, backend, installed=installed, zfs=zfs, proxmox=proxmox_for(release))
+    real_repository.check(spec, has_ceph=any(host.values.get("pve_ceph_osds") for host in everyone))
     return Twin(spec, list(_routes(spec, cabling, machines, _controller(used[-1]))), notes)

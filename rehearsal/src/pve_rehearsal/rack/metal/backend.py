@@ -27,6 +27,8 @@ TOOLS = {
     "mke2fs": "e2fsprogs",
     "fallocate": "util-linux",
 }
+# Proxmox's installer makes a root file system of about 26 GiB on it (create_lvm_volumes in Proxmox/Install.pm)
+EMPTY_DISK_SIZE = 64 << 30
 
 
 class Metal:
@@ -65,6 +67,12 @@ class Metal:
         (directory / "accelerator").write_text("kvm\n" if kvm else "tcg\n")
         if node.firmware == "uefi":
             shutil.copyfile(qemu.FIRMWARE[1], directory / qemu.VARIABLES)
+        partial = directory / "root.partial"
+        if node.bare and not self.spec.installed:
+            with partial.open("wb") as empty:
+                empty.truncate(EMPTY_DISK_SIZE)
+            partial.rename(self._disk(node))
+            return
         layer = directory / "layer"
         if layer.exists():
             shutil.rmtree(layer)
@@ -80,7 +88,6 @@ class Metal:
         for service in node.services:
             wants = skeleton.directory("etc/systemd/system/multi-user.target.wants")
             (wants / f"{service}.service").symlink_to(f"/usr/lib/systemd/system/{service}.service")
-        partial = directory / "root.partial"
         processes.run(
             self.rack_dir,
             ["cp", "--sparse=always", "--reflink=auto", str(image / "disk.raw"), str(partial)],

@@ -21,7 +21,7 @@ _WITHOUT_PXE = (
     *("-fw_cfg", "name=opt/org.tianocore/IPv4PXESupport,string=no"),
     *("-fw_cfg", "name=opt/org.tianocore/IPv6PXESupport,string=no"),
 )
-SCSI_SLOT, SERIAL_SLOT, SATA_SLOT, WATCHDOG_SLOT, RNG_SLOT = 4, 5, 6, 7, 8
+DISPLAY_SLOT, SCSI_SLOT, SERIAL_SLOT, SATA_SLOT, WATCHDOG_SLOT, RNG_SLOT = 2, 4, 5, 6, 7, 8
 # virtio and nvme disks have a slot each, below and above the NICs'.
 DISK_SLOTS = (9, 10, 11, 12, 13, 14, 15, 16, 17, 26, 27, 28, 29, 30)
 
@@ -136,18 +136,20 @@ def _clock(node: Node, now: datetime.datetime) -> list[str]:
     return ["-rtc", f"base={base.strftime('%Y-%m-%dT%H:%M:%S')}"]
 
 
-def _installer(image: str | None) -> list[str]:
+def _installer(spec: Spec, image: str | None) -> list[str]:
     """The image in the CD drive, to boot from."""
     if image is None:
         return []
+    # The rack's installer only has drivers for VirtIO. Proxmox's gets the kind of drive that it has in a Proxmox VM.
+    drive = "scsi-cd,bus=scsi.0,scsi-id=20" if spec.installed else "ide-cd,bus=ide.1"
     return [
         *("-drive", f"if=none,id=cd,media=cdrom,readonly=on,format=raw,file={image}"),
-        *("-device", "scsi-cd,bus=scsi.0,scsi-id=20,drive=cd,bootindex=0"),
+        *("-device", f"{drive},drive=cd,bootindex=0"),
     ]
 
 
 def _payload() -> list[str]:
-    """The disk with what the installer installs."""
+    """The disk with what the rack's installer installs."""
     return [
         *("-drive", f"if=none,id=payload,readonly=on,format=raw,file={PAYLOAD}"),
         *("-device", "scsi-hd,bus=scsi.0,scsi-id=21,drive=payload,serial=payload"),
@@ -189,8 +191,9 @@ def command(
         *("-device", "virtserialport,bus=ports.0,chardev=oob,name=rack.oob"),
         *("-device", f"virtio-rng-pci,addr={RNG_SLOT:#x}"),
         *(["-device", f"i6300esb,addr={WATCHDOG_SLOT:#x}"] if node.watchdog else []),
-        *_installer(image),
-        *(_payload() if image or netboot else []),
+        *(["-device", f"VGA,addr={DISPLAY_SLOT:#x}"] if node.display else []),
+        *_installer(spec, image),
+        *(_payload() if spec.installed and (image or netboot) else []),
         *(_WITHOUT_PXE if netboot == "http" else []),
         *_disks(node, directory),
         *_nics(spec, node, cables, bool(netboot)),
