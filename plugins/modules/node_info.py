@@ -488,7 +488,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.cluster.membership import await_quorum, cluster_info, corosync_status
 from ..module_utils.core import errors
+from ..module_utils.core.parsers import MIB
 from ..module_utils.core.prepared import PreparedModule
+from ..module_utils.guests.config import GuestConfig
 from ..module_utils.lease import losses
 from ..module_utils.lease.record import Record
 from ..module_utils.node import ceph_keys, fstab, networking, notify_worker, secure_boot, shutdown_record
@@ -510,8 +512,6 @@ PARTS = [
     "guest_keys",
     "api",
 ]
-# Proxmox's own, of VMs and containers
-DEFAULT_MEMORY = 512
 CALLS = {"storage", "disks", "ha", "sdn", "replication", "guest_keys", "api"}
 
 
@@ -530,11 +530,9 @@ def _memory(machine: Machine, guests: Iterable[str]) -> dict[str, int]:
     promised = 0
     for vmid in guests:
         files = (machine.read(f"/etc/pve/local/{kind}/{vmid}.conf") for kind in ("qemu-server", "lxc"))
-        # snapshots and pending changes follow
-        config = next(filter(None, files), "").partition("\n[")[0]
-        if not re.search(r"^template: 1$", config, re.MULTILINE):
-            memory = re.search(r"^memory:\s*(?:.*\bcurrent=)?(\d+)", config, re.MULTILINE)
-            promised += int(memory[1]) if memory else DEFAULT_MEMORY
+        config = GuestConfig.from_file(next(filter(None, files), "")).current
+        if not config.is_template:
+            promised += config.memory // MIB
     return {"total": int(found[1]) // 1024 if found else 0, "promised": promised}
 
 

@@ -15,13 +15,13 @@ from ..api.connection import Api
 from ..cluster.membership import corosync_status, read_membership
 from ..guests.content_types import generic
 from ..guests.guest import Guest
+from ..guests.storages import Storage
 from ..node import ifupdown
 from ..node.commands import Command
 from ..node.hardware import disks, facts, nics, sysfs
 from ..node.hardware.devices import Devices
 from ..node.interfaces import file
 from ..node.machine import Machine
-from ..resources.backups.saved import is_on
 from ..view.cluster import ClusterView
 from . import bonds, burn_in, nic_speeds, own_guests
 from .tools import TOOLS
@@ -136,7 +136,7 @@ def of_cluster(api: Api, machine: Machine) -> Data:
         "attached": list(_attached(view, guests)),
         "zones": list(api.get("/cluster/sdn/zones")) if _has_sdn(machine) else [],
         "vnets": list(api.get("/cluster/sdn/vnets")) if _has_sdn(machine) else [],
-        "storages": [_storage(one.settings) for one in view.storages.values() if not one.is_disabled],
+        "storages": [_storage(one) for one in view.storages.values() if not one.is_disabled],
     }
 
 
@@ -144,13 +144,13 @@ def _has_sdn(machine: Machine) -> bool:
     return machine.lstat("/etc/pve/sdn/vnets.cfg") is not None
 
 
-def _storage(row: Mapping[str, Any]) -> Data:
+def _storage(storage: Storage) -> Data:
     return {
-        "storage": row["storage"],
-        "type": row["type"],
-        "shared": is_on(row.get("shared")),
-        "content": sorted(generic(row.get("content"))),
-        "nodes": sorted(filter(None, str(row.get("nodes") or "").split(","))),
+        "storage": storage.name,
+        "type": storage.type,
+        "shared": storage.is_shared,
+        "content": sorted(generic(storage.content)),
+        "nodes": sorted(storage.nodes),
     }
 
 

@@ -13,9 +13,10 @@ from ..core.errors import ApiError, CliError, ProxmoxError, Timeout
 from ..core.kinds import parse_property_string
 from ..core.repeated import Repeated
 from ..core.wait import Deadline
+from ..guests.values import get_switch
 from ..node.commands import Command
 from ..resources.backups.catalog import reason
-from ..resources.backups.saved import Saved, is_on
+from ..resources.backups.saved import Saved
 from .journal import Entry
 from .restorer import Restorer
 
@@ -35,7 +36,7 @@ def can_tell(saved: Saved, check: Sequence[str]) -> bool:
         return False
     if saved.type == "lxc":
         return bool(check) or "entrypoint" not in saved.settings
-    return is_on(parse_property_string(saved.settings.get("agent", ""), "enabled").get("enabled"))
+    return bool(get_switch(parse_property_string(saved.settings.get("agent", ""), "enabled"), "enabled"))
 
 
 def await_boot(restorer: Restorer, entry: Entry, check: Sequence[str], seconds: int) -> None:

@@ -98,7 +98,7 @@ class Restorer:
 
     def finish(self, entry: Entry) -> None:
         """The tags of a maintenance would keep a node in it."""
-        saved = self.config(entry) or Saved(entry.type, "")
+        saved = self.existing(entry.guest)
         noun = "volume" if entry.type == "lxc" else "disk"
         for volume in (one for one in saved.volumes if entry.moves.get(one.slot, one.storage) != one.storage):
             storage = entry.moves[volume.slot]
@@ -214,7 +214,7 @@ class Restorer:
         elif verdict == NOTHING and entry.mark and str(entry.vmid) not in ClusterView(self.api).guests:
             self._remove_volumes(entry)
         elif verdict == ORIGINAL:
-            if (self.config(entry) or Saved(entry.type, "")).settings.get("lock") == "create" and entry.replaced:
+            if self.existing(entry.guest).config.lock == "create" and entry.replaced:
                 self._remove_volumes(entry)
                 self._unlock(entry, "create")
             if entry.stopped:
@@ -231,7 +231,7 @@ class Restorer:
     def _destroy(self, entry: Entry) -> None:
         # a backup job for all guests has no task with this VMID
         def free() -> tuple[bool, str | None]:
-            lock = (self.config(entry) or Saved(entry.type, "")).settings.get("lock")
+            lock = self.existing(entry.guest).settings.get("lock")
             return lock not in ("backup", "snapshot", "snapshot-delete"), lock
 
         Deadline(self.api.patience).until(f"the backup of the copy {entry.vmid} to end", free, interval=2)

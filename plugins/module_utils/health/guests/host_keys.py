@@ -6,13 +6,13 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Callable, Collection
 from typing import Any
 
 from ...api.client import Client
 from ...api.connection import Api
+from ...cluster.membership import parse_json
 from ...core.errors import ProxmoxError
 from ...core.grouping import Sentence, lines
 from ...guests.guest import KINDS, VM
@@ -52,10 +52,7 @@ def _kinds(machine: Machine, node: str, vmids: Collection[int]) -> list[str]:
     """Return the kinds of guests that are worth a call on this node. A guest that pmxcfs does not list may be of either."""
     if not vmids:
         return []
-    try:
-        known = json.loads(machine.read("/etc/pve/.vmlist") or "{}").get("ids", {})
-    except ValueError:
-        known = {}
+    known = parse_json(machine.read("/etc/pve/.vmlist")).get("ids", {})
     kinds = set()
     for vmid in map(str, vmids):
         if vmid not in known:

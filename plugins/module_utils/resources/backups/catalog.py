@@ -15,8 +15,9 @@ from ...api.connection import failure_reason
 from ...core import units
 from ...core.errors import ApiError, ConnectionLost, ProxmoxError
 from ...core.findings import Invalid, missing
+from ...guests.values import get_switch
 from ...view.cluster import ClusterView
-from .saved import Saved, is_on
+from .saved import Saved
 
 Row = Mapping[str, Any]
 
@@ -176,7 +177,7 @@ def _backups(rows: Collection[Row], node: str, shared: bool) -> Iterator[Backup]
             node,
             shared,
             str(row.get("notes") or ""),
-            is_on(row.get("protected")),
+            bool(get_switch(row, "protected")),
             str(row.get("encrypted") or ""),
             (row.get("verification") or {}).get("state") == "failed",
         )

@@ -18,15 +18,11 @@ from ...core.findings import Invalid
 from ...core.parsers import read_bytes
 from ...guests.config import GuestConfig, Section
 from ...guests.devices import Disk
-from ...guests.values import split_keys
+from ...guests.values import get_switch, split_keys
 
 _MAPPED = re.compile(r"(?m)^#qmdump#map:([^:\s]+):[^:\s]+:([^:\s]*):")
 # Begins the notes of a copy that only exists for a test
 COPY_NOTE = "Temporary copy of baremetal.proxmox"
-
-
-def is_on(value: object) -> bool:
-    return str(value).lower() in ("1", "on", "yes", "true")
 
 
 def _count_bytes(disk: Disk) -> int:
@@ -109,7 +105,7 @@ class Saved:
         return {mark.lower() for mark in marks if mark}
 
     def on(self, setting: str) -> bool:
-        return is_on(self.settings.get(setting))
+        return bool(get_switch(self.settings, setting))
 
     @property
     def memory(self) -> int:

@@ -19,6 +19,7 @@ from ...guests.devices import find_storage
 from ...guests.guest import Guest
 from ...view.cluster import ClusterView
 from ...view.replication import Job
+from ..backups.gaps import in_force
 from ..backups.saved import Saved
 
 
@@ -100,7 +101,7 @@ def list_replicas(api: Api, guest: Guest) -> list[Replica]:
     """Return those of a guest as it is now."""
     view = ClusterView(api)
     if jobs := view.list_job_states(guest.node, guest.vmid):
-        volumes = replicated(Saved.of(guest.kind.type, view.read_config(guest, current=True).settings))
+        volumes = replicated(in_force(view, guest))
         return list(survey(api, guest.node, jobs, volumes.values()))
     return []
 
