@@ -17,6 +17,7 @@ from ..control.tasks import await_tasks
 from ..core.errors import ProxmoxError
 from ..core.wait import Deadline
 from ..guests.guest import VM, Guest
+from ..guests.storages import StoredVolume
 from ..guests.values import get_text
 from ..node import architectures
 from ..node.machine import Machine
@@ -55,7 +56,7 @@ class Canary:
 
     @property
     def path(self) -> str:
-        return f"/nodes/{self.node}/qemu/{self.record.vmid}"
+        return self.guest.path
 
     def status(self) -> Any:
         return self.api.get(f"{self.path}/status/current")
@@ -106,12 +107,9 @@ class Canary:
                 return vmid
         raise ProxmoxError(f"spare_vmid: none of the {_SPARES} VMIDs from {first} on is free.")
 
-    def _content(self, node: str, storage: str, kind: str, vmid: int) -> list[Any]:
-        return [
-            one.details
-            for one in ClusterView(self.api).list_volumes(node, storage, kind, vmid)
-            if one.vmid == str(vmid)
-        ]
+    def _content(self, node: str, storage: str, kind: str, vmid: int) -> list[StoredVolume]:
+        volumes = ClusterView(self.api).list_volumes(node, storage, kind, vmid)
+        return [volume for volume in volumes if volume.vmid == str(vmid)]
 
     def restart(self) -> None:
         self.stop()
@@ -208,9 +206,9 @@ class Canary:
         own_guests.CANARY.remove(self.machine)
 
     def _remove_backups(self, node: str, storage: str, record: Record) -> None:
-        for row in self._content(node, storage, "backup", record.vmid):
-            if str(row.get("notes", "")).strip() == record.mark:
-                self.api.delete(f"/nodes/{node}/storage/{storage}/content/{row['volid']}")
+        for backup in self._content(node, storage, "backup", record.vmid):
+            if get_text(backup.details, "notes").strip() == record.mark:
+                self.api.delete(f"/nodes/{node}/storage/{storage}/content/{backup.id}")
 
     def _await_tasks(self, vmid: int, nodes: list[str]) -> None:
         """Those of a killed run, or of HA. Consoles stay open."""

@@ -23,6 +23,7 @@ from ..core.changes import refuse
 from ..core.errors import ApiError, NotInstalled, ProxmoxError, TaskError, Timeout
 from ..core.findings import Finding, listed
 from ..core.lost_node import advice
+from ..guests.storages import Storage
 from ..lease import losses
 from ..node.machine import Machine
 from ..view.cluster import ClusterView
@@ -47,8 +48,7 @@ STORAGE_ARGUMENTS |= {name: {"type": "list", "elements": "str", "default": []} f
 STORAGE_ARGUMENTS["take_back_from"] = {"type": "str"}
 STORAGE_ARGUMENTS["take_back_pools"] = {"type": "list", "elements": "str", "default": []}
 
-# Rows of GET /storage by name
-Storages = Mapping[str, Mapping[str, Any]]
+Storages = Mapping[str, Storage]
 
 
 @dataclass(frozen=True)
@@ -145,9 +145,7 @@ def _unlisted_pools(
     from . import take_back
 
     settled = {*_names("zfs", _rows(api, "zfs")), *(one.name for one in wanted if one.kind == "zfs")}
-    return take_back.unlisted_pools(
-        disks, [one.settings for one in ClusterView(api).storages.values()], node, settled, named
-    )
+    return take_back.unlisted_pools(disks, ClusterView(api).storages.values(), node, settled, named)
 
 
 def create(api: Api, disks: Disks, missing: Sequence[FileSystem]) -> None:
@@ -184,17 +182,13 @@ def create(api: Api, disks: Disks, missing: Sequence[FileSystem]) -> None:
 def storages(api: Api | None, wanted: Sequence[FileSystem]) -> Storages:
     """Those of the cluster that have the name of an item. A backup server has none."""
     names = {one.name for one in wanted if one.mounts == NODE_MOUNTS}
-    return (
-        {name: one.settings for name, one in ClusterView(api).storages.items() if name in names}
-        if api and names
-        else {}
-    )
+    return {name: one for name, one in ClusterView(api).storages.items() if name in names} if api and names else {}
 
 
 def _other_type(wanted: Sequence[FileSystem], known: Storages) -> Iterator[Finding]:
     for one in wanted:
-        if one.name in known and known[one.name]["type"] != one.definition["type"]:
-            yield one.finding("name", f"the cluster has a storage of this name, of type {known[one.name]['type']}")
+        if one.name in known and known[one.name].type != one.definition["type"]:
+            yield one.finding("name", f"the cluster has a storage of this name, of type {known[one.name].type}")
 
 
 def unlisted(node: str, wanted: Sequence[FileSystem], known: Storages) -> list[FileSystem]:
@@ -202,8 +196,7 @@ def unlisted(node: str, wanted: Sequence[FileSystem], known: Storages) -> list[F
     return [
         one
         for one in wanted
-        if one.mounts == NODE_MOUNTS
-        and (one.name not in known or node not in str(known[one.name].get("nodes") or node).split(","))
+        if one.mounts == NODE_MOUNTS and (one.name not in known or not known[one.name].is_defined_for(node))
     ]
 
 
@@ -211,7 +204,7 @@ def publish(api: Api, missing: Sequence[FileSystem], known: Storages) -> None:
     """Other nodes and settings of a storage stay as they are."""
     for one in missing:
         if one.name in known:
-            nodes = sorted({*str(known[one.name]["nodes"]).split(","), api.client.node})
+            nodes = sorted({*known[one.name].nodes, api.client.node})
             api.put(f"/storage/{one.name}", nodes=",".join(nodes))
         else:
             api.post("/storage", storage=one.name, **one.definition, nodes=api.client.node)

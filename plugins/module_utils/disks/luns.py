@@ -14,6 +14,7 @@ from ..api.connection import Api
 from ..ceph.osd.disks import Disk, Disks
 from ..core.errors import ApiError
 from ..core.findings import Finding
+from ..guests.storages import Storage
 from ..view.cluster import ClusterView
 from .file_systems import FileSystem
 
@@ -42,12 +43,12 @@ def claimed(disks: Disks, wanted: Sequence[FileSystem]) -> list[str]:
     return sorted(shareable(disk.facts for disk in found if disk))
 
 
-def taken(api: Api, disks: Disks, one: FileSystem, storage: Mapping[str, Any]) -> Iterator[Finding]:
+def taken(api: Api, disks: Disks, one: FileSystem, storage: Storage) -> Iterator[Finding]:
     """Before this node starts to use a file system that exists: another node of the storage may have created it."""
     suspects = [disk for disk in disks.all.values() if one.on(disk) and shareable([disk.facts])]
     if not suspects:
         return
-    nodes = str(storage["nodes"]).split(",") if storage.get("nodes") else list(ClusterView(api).nodes)
+    nodes = storage.nodes or list(ClusterView(api).nodes)
     own = _identities(api, api.client.node)
     for node in sorted(set(nodes) - {api.client.node}):
         for disk in suspects:

@@ -9,7 +9,7 @@ Proxmox VE never forces an import (PVE/Storage/ZFSPoolPlugin.pm), and its API on
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -17,6 +17,7 @@ from ..ceph.osd.disks import Disk, Disks
 from ..core.effects import Declared
 from ..core.errors import CliError
 from ..core.findings import Finding, listed, one_line
+from ..guests.storages import Storage
 from ..node.commands import Command
 from ..node.machine import Machine
 from . import btrfs, mount_unit, ownership, takeover, zpool_import
@@ -82,7 +83,7 @@ def plan(disks: Disks, one: FileSystem, node: str, *, exists: bool) -> list[Step
 
 
 def unlisted_pools(
-    disks: Disks, storages: Iterable[Mapping[str, Any]], node: str, settled: Collection[str], named: Iterable[str] = ()
+    disks: Disks, storages: Iterable[Storage], node: str, settled: Collection[str], named: Iterable[str] = ()
 ) -> Iterator[Step | Finding]:
     """The pools that are C(named) or that storages of this node use, except those in C(settled).
 
@@ -90,9 +91,9 @@ def unlisted_pools(
     """
     users = dict.fromkeys(named, "a declared dataset")
     users |= {
-        str(row["pool"]).partition("/")[0]: f"storage {row['storage']}"
-        for row in storages
-        if row["type"] == "zfspool" and not row.get("disable") and node in str(row.get("nodes") or node).split(",")
+        str(storage.settings["pool"]).partition("/")[0]: f"storage {storage.name}"
+        for storage in storages
+        if storage.type == "zfspool" and storage.is_enabled_on(node)
     }
     for name in sorted(users.keys() - set(settled)):
         pool = FileSystem(name, (), "zfs", None, NODE_MOUNTS)

@@ -55,11 +55,8 @@ class HaServices:
 
     def check_return(self) -> Iterator[Finding]:
         """After a boot, an LRM that is stopped may be about to start."""
-        if (
-            ClusterView(self._api).ha_resources
-            and self._node in ClusterView(self._api).list_drained_by_ha()
-            and self._read(self._node, _LRM) == "failed"
-        ):
+        view = ClusterView(self._api)
+        if view.ha_resources and self._node in view.list_drained_by_ha() and self._read(self._node, _LRM) == "failed":
             problem = f"{_LRM} has failed on {self._node}, so the node cannot leave HA's maintenance mode"
             yield Finding("", problem, _advise(_LRM))
 

@@ -43,7 +43,8 @@ class _Node:
 
     def __init__(self, api: Api, disks: Disks) -> None:
         self.api, self.disks = api, disks
-        self.storages: dict[str, Row] = {name: one.settings for name, one in ClusterView(api).storages.items()}
+        self.view = ClusterView(api)
+        self.storages = self.view.storages
         self.notes: list[str] = []
 
     def candidates(self) -> Iterator[tuple[str, Callable[[], Item]]]:
@@ -51,7 +52,7 @@ class _Node:
         imported = self._pools()
         for name in sorted({*imported, *(one["pool"] for one in entries if one.get("pool"))}):
             yield f"the ZFS pool {name}", partial(self._pool, name, imported=name in imported)
-        shared = {row.get("vgname") for row in self.storages.values() if row["type"] == "lvm" and row.get("shared")}
+        shared = {one.settings.get("vgname") for one in self.storages.values() if one.type == "lvm" and one.is_shared}
         groups = {row["name"] for row in self.api.get(f"{_API}/lvm")["children"]}
         for name in sorted(one for one in groups - shared if not GROUP.fullmatch(one)):
             yield f"the volume group {name}", partial(self._group, name)
@@ -92,7 +93,7 @@ class _Node:
         devices = [whole(disk) for disk in self.disks.all.values() if name in disk.groups]
         if len(devices) != 1:
             raise Invalid("it is on several disks" if devices else "it is not on a local disk")
-        thin = self.storages.get(name, {}).get("type") == "lvmthin"
+        thin = self.view.get_storage(name).type == "lvmthin"
         return self._try({"name": name, "type": "lvmthin" if thin else "lvm", "devices": devices})
 
     def _mount(self, path: str, unit: Row | None) -> Item:
@@ -115,7 +116,7 @@ class _Node:
 
     def _try(self, item: Item) -> Item:
         one = FileSystem.from_config(item)
-        storage = self.storages.get(one.name, {})
+        storage = self.view.get_storage(one.name).settings
         same = all(
             storage.get(key) == one.definition.get(key) for key in ("type", "pool", "vgname", "thinpool", "path")
         )

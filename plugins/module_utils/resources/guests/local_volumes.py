@@ -19,6 +19,7 @@ from ...core.kinds import read_bool
 from ...guests import storage_types
 from ...guests.config import Section
 from ...guests.guest import VM, Guest
+from ...guests.storages import Storage
 from ...guests.volume_id import VolumeId
 from ...view.cluster import ClusterView
 from ...view.volume_users import list_linked_clones
@@ -112,9 +113,10 @@ class Transfer:
     def _offline_obstacle(self, volume: LocalVolume) -> Finding | None:
         if self._is_sent(volume, snapshots=bool(volume.snapshots)):
             return None
-        route = f"from {self._title(volume.id.storage)} to {self._title(self._target(volume))}"
-        if self._target(volume) == volume.id.storage:
-            route = f"on {self._title(volume.id.storage)}"
+        source, target = self._get_storages(volume)
+        route = f"from {source.title} to {target.title}"
+        if target.name == source.name:
+            route = f"on {source.title}"
         if self._is_sent(volume, snapshots=False):
             problem = f"{volume.name} has snapshots ({listed(volume.snapshots)}), which Proxmox cannot migrate {route}"
             return Finding("", problem, "Remove the snapshots")
@@ -125,21 +127,16 @@ class Transfer:
         return Finding(option, f"Proxmox cannot migrate {volume.name} ({volume.id.format}) {route}", hint)
 
     def _is_sent(self, volume: LocalVolume, *, snapshots: bool) -> bool:
-        source, target = self._row(volume.id.storage), self._row(self._target(volume))
-        return storage_types.migrates(volume.id.format, source, target, snapshots=snapshots)
+        source, target = self._get_storages(volume)
+        return storage_types.migrates(volume.id.format, source.settings, target.settings, snapshots=snapshots)
 
     def _is_replicated(self, volume: LocalVolume) -> bool:
         has_job = self.target in self.view.list_job_targets(self.guest.vmid)
-        return has_job and volume.replicate and not storage_types.breaks_replication(self._row(volume.id.storage))
+        return has_job and volume.replicate and not self.view.get_storage(volume.id.storage).breaks_replication
 
-    def _target(self, volume: LocalVolume) -> str:
-        return self.storage or volume.id.storage
-
-    def _row(self, storage: str) -> Mapping[str, Any]:
-        return self.view.get_storage(storage).settings
-
-    def _title(self, storage: str) -> str:
-        return self.view.get_storage(storage).title
+    def _get_storages(self, volume: LocalVolume) -> tuple[Storage, Storage]:
+        """Return where a volume is, and where it goes."""
+        return self.view.get_storage(volume.id.storage), self.view.get_storage(self.storage or volume.id.storage)
 
 
 def _of_disk(volume: VolumeId, disk: Mapping[str, Any]) -> LocalVolume:
