@@ -18,7 +18,7 @@ from ..resources.pbs import permissions
 from ..resources.pbs.contents import inside
 from ..resources.pbs.jobs import SyncJob
 from .parking import Parking
-from .record import FILE, Record
+from .record import RECOVERY, Record
 
 # What a setting is while it is held. None: unset.
 _HELD = {"disable": True, "remove-vanished": False, "schedule": None, "gc-schedule": None}
@@ -110,7 +110,7 @@ def release(api: Api, machine: Machine, server: str, *, check: bool) -> list[str
         for name in stores & set(record.stores):
             Parking(api, machine, name).restore()
         _restore(api, record, stores)
-    machine.path(FILE).unlink(missing_ok=True)
+    RECOVERY.remove(machine)
     return changes
 
 

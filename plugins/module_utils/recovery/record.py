@@ -6,15 +6,12 @@
 
 from __future__ import annotations
 
-import json
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 from typing import Any
 
 from ..core.errors import InputError
-from ..node.files import write
 from ..node.machine import MARKS, Machine
-
-FILE = f"{MARKS}/recovery"
+from ..node.stored import Stored
 
 
 @dataclass
@@ -29,20 +26,17 @@ class Record:
     acl: list[dict[str, Any]] = field(default_factory=list)
     owners: dict[str, str] = field(default_factory=dict)
     stores: list[str] = field(default_factory=list)
-    format: int = 1
 
     @classmethod
     def read(cls, machine: Machine, server: str) -> Record | None:
-        if (text := machine.read(FILE)) is None:
-            return None
-        try:
-            record = cls(**json.loads(text))
-        except (ValueError, TypeError) as error:
-            raise InputError(f"{FILE} cannot be read: {error}") from error
-        if record.server != server:
+        record = RECOVERY.find(machine)
+        if record and record.server != server:
             raise InputError(f"this server is held for the recovery of {record.server}.", hint="Finish that one first.")
         return record
 
     def save(self, machine: Machine) -> None:
         machine.path(MARKS).mkdir(parents=True, exist_ok=True)
-        write(machine.path(FILE), json.dumps(asdict(self), indent=2), 0o600)
+        RECOVERY.write(machine, self)
+
+
+RECOVERY = Stored(f"{MARKS}/recovery", Record, "Repair it: it has the settings to put back.", may_be_empty=False)
