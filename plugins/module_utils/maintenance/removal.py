@@ -256,7 +256,7 @@ class Removal:
             with expected_votes.kept(self.machine, (corosync_status(self.machine)[1] or {}).get("total")):
                 self.api.client.delete(f"/cluster/config/nodes/{self.node}")
         revoke_key(self.machine, self.node)
-        self._strike(_HOSTS, rf"^(?:\S+,)?{re.escape(self.node)}[, ]")
+        _remove_lines(self.machine, _HOSTS, rf"^(?:\S+,)?{re.escape(self.node)}[, ]")
         if left := self._configs():
             raise ProxmoxError(f"{self.folder} was kept, because it now has {listed(left)}.", changed=True)
         if self.machine.lstat(self.folder):
@@ -285,9 +285,6 @@ class Removal:
             common["mon_host"] = ceph_conf.without(common.get("mon_host", ""), gone)
 
         ceph_conf.edit(self.machine.root, change)
-
-    def _strike(self, path: str, pattern: str) -> None:
-        _remove_lines(self.machine, path, pattern)
 
     def summary(self) -> list[dict[str, Any]]:
         found = list(map(self._recovered, self.guests))

@@ -43,11 +43,6 @@ class RunningGuest:
         return f"lxc-stop --kill -n {self.vmid}" if self.kind == "lxc" else f"kill {self.pid}"
 
 
-def list_running_guests(machine: Machine) -> list[RunningGuest]:
-    """Return the VMs and containers that have processes here, with or without a configuration."""
-    return _with_monitors(machine, [*_list_vms(machine), *_list_containers(machine)])
-
-
 def list_stray_guests(machine: Machine) -> list[RunningGuest]:
     """Return the guests that run here, although their configuration is on another node or nowhere.
 

@@ -67,11 +67,11 @@ def list_obstacles(view: ClusterView, needs: Needs, node: str, ignored: Collecti
     return obstacles
 
 
-def choose_node(view: ClusterView, needs: Needs, nodes: Iterable[str], ignored: Collection[str] = ()) -> str | None:
+def choose_node(view: ClusterView, needs: Needs, nodes: Iterable[str]) -> str | None:
     """Return the first of these nodes without obstacles, or else the first with the least serious ones."""
     weights = {}
     for node in nodes:
-        obstacles = list_obstacles(view, needs, node, ignored)
+        obstacles = list_obstacles(view, needs, node)
         if not obstacles:
             return node
         weights[node] = sum(obstacle.is_certain for obstacle in obstacles), len(obstacles)

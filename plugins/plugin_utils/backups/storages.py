@@ -29,7 +29,6 @@ STORAGES = "pve_backup_storages"
 WRITES, WRITES_AND_PRUNES = "DatastoreBackup", "DatastorePowerUser"
 # Options that are passed on to the definition of the storage in the cluster
 PASSED = ("nodes", "disable", "prune_backups", "max_protected_backups", "recreate")
-_PORT = 8007
 
 
 @dataclass(frozen=True)

@@ -83,7 +83,6 @@ class Inventory:
 
     pattern: str
     hosts: dict[str, Host]
-    specs: Specs
     skipped: frozenset[str] = frozenset()
     servers: dict[str, Host] = field(default_factory=dict)
     everyone: frozenset[str] = frozenset()

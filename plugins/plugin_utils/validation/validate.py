@@ -144,7 +144,6 @@ def validate(source: Source) -> Verdict:
             Inventory(
                 source.pattern,
                 hosts,
-                specs,
                 servers=backup,
                 everyone=frozenset(source.variables),
                 installed_servers=frozenset(source.groups.get("pbs", ())),

@@ -356,7 +356,7 @@ def test_guest_that_the_api_does_not_list_is_kept(api, monkeypatch):
 
 
 def test_guest_that_arrives_during_the_removal_is_kept(api, monkeypatch):
-    monkeypatch.setattr(removal.Removal, "_strike", lambda *_arguments: api.write("nodes/pve3/lxc/140.conf", "a: 1"))
+    monkeypatch.setattr(removal, "_remove_lines", lambda *_arguments: api.write("nodes/pve3/lxc/140.conf", "a: 1"))
     assert "/etc/pve/nodes/pve3 was kept" in run(api, recover=[130])["msg"]
     assert api.read("nodes/pve3/lxc/140.conf") == "a: 1"
 

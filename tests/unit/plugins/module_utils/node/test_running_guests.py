@@ -12,7 +12,6 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node import runn
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine, NotMounted
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.running_guests import (
     RunningGuest,
-    list_running_guests,
     list_stray_guests,
 )
 from pvestandin import guest_processes, paths
@@ -49,6 +48,11 @@ def run_container(machine, path="/var/lib/lxc/104"):
     write(machine, "/proc/net/unix", f"0000000000000000: 00000002 00000000 00010000 0001 01 31337 @{path}/command\n")
     write(machine, f"{path}/config", "lxc.arch = amd64\nlxc.monitor.unshare = 1\n")
     run_monitor(machine, 800, 31337)
+
+
+def list_running_guests(machine):
+    processes = [*running_guests._list_vms(machine), *running_guests._list_containers(machine)]
+    return running_guests._with_monitors(machine, processes)
 
 
 @pytest.mark.parametrize("owner", ["pve2", None])
