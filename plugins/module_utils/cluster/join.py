@@ -23,7 +23,7 @@ from ..core.errors import ApiError, AuthError, CliError, ConnectionLost, InputEr
 from ..core.wait import Deadline
 from ..node import commands
 from ..node.certificates import TrustError, presented_fingerprint
-from ..node.files import write
+from ..node.files import try_lock, write
 from ..node.machine import Machine
 from .database import retire_database
 from .membership import AUTHKEY, LOCAL_CONF, MAYBE_CUT_OFF, Membership, clear_mark, read_membership, set_mark
@@ -149,9 +149,9 @@ class Enrollment:
 
             def free() -> tuple[bool, str]:
                 holder = "an earlier run of this module"
-                if _take(ours):
+                if try_lock(ours):
                     holder = "a manually started pvecm"
-                    if _take(theirs):
+                    if try_lock(theirs):
                         fcntl.flock(theirs, fcntl.LOCK_UN)
                         return True, ""
                 self._restart_services(self._read(), busy=True)
@@ -263,7 +263,7 @@ class Enrollment:
             return
         self.changed = True
         with self._opened(PVECM_LOCK) as lock:
-            self.deadline.until("pvecm's lock", lambda: (_take(lock), PVECM_LOCK))
+            self.deadline.until("pvecm's lock", lambda: (try_lock(lock), PVECM_LOCK))
             self.machine.path(LOCAL_CONF).parent.mkdir(exist_ok=True)
             self._begin("join", peer.authkey_sha256)
             if key:
@@ -414,11 +414,3 @@ class Enrollment:
             cluster.get("name") == self.wanted.name and int(cluster.get("quorate") or 0) and int(own.get("online") or 0)
         )
         return bool(good), str(seen)
-
-
-def _take(descriptor: int) -> bool:
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return False
-    return True

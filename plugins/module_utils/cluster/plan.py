@@ -13,12 +13,12 @@ from __future__ import annotations
 
 import dataclasses
 import enum
-import socket
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, NoReturn
+from typing import NoReturn
 
 from ..core.errors import InputError
 from ..core.lost_node import advice
+from ..node import machine
 from . import corosync
 from .membership import AUTHKEY, LOCAL_CONF, Membership
 from .peer import Peer
@@ -244,7 +244,7 @@ def _refuse_foreign_addresses(
     missing = [
         f"link {number}: {address}"
         for number, address in sorted(links.items())
-        if not any(corosync.same_address(found, have) for found in _resolved(address) for have in own)
+        if not any(corosync.same_address(found, have) for found in machine.resolve(address)[1] for have in own)
     ]
     if missing:
         raise InputError(
@@ -296,12 +296,3 @@ def _priority_drift(links: Mapping[int, Link], conf: corosync.Conf) -> list[str]
 
 def _numbers(links: Iterable[int]) -> str:
     return ", ".join(str(number) for number in sorted(links)) or "none"
-
-
-def _resolved(address: str) -> list[str]:
-    """The addresses of a link, which may be given as a host name."""
-    try:
-        answers: list[Any] = socket.getaddrinfo(address, None, type=socket.SOCK_STREAM)
-    except socket.gaierror:
-        return []
-    return [str(answer[4][0]) for answer in answers]

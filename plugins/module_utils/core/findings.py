@@ -94,6 +94,10 @@ def listed(values: Iterable[Any]) -> str:
     return ", ".join(map(str, values))
 
 
+def dotted(version: Iterable[int]) -> str:
+    return ".".join(map(str, version))
+
+
 def nearest(name: Any, known: Iterable[str]) -> str | None:
     """The known name that was probably meant: with or without its domain, a part of it, or misspelt."""
     name, known = str(name), [str(one) for one in known]

@@ -13,7 +13,7 @@ from typing import Any
 from . import unknown
 from .changes import Change, Present, Wanted, lenient, refuse
 from .errors import Refused
-from .findings import Finding, Invalid, did_you_mean, expected, listed, show
+from .findings import Finding, Invalid, did_you_mean, dotted, expected, listed, show
 from .kinds import option_name
 from .resource import Field, Item, OrderedList, Resource, Variant, Version
 
@@ -329,10 +329,10 @@ class Planner:
                 continue
             product, hint = self.resource.product, ""
             if subject.since and version < subject.since:
-                present = _dotted(version[: max(2, len(subject.since))])
-                problem = f"requires {product} {_dotted(subject.since)} or later, this is {present}"
+                present = dotted(version[: max(2, len(subject.since))])
+                problem = f"requires {product} {dotted(subject.since)} or later, this is {present}"
             else:
-                problem = f"removed in {product} {_dotted(subject.until or ())}"
+                problem = f"removed in {product} {dotted(subject.until or ())}"
             if isinstance(subject, Field) and subject.instead:
                 hint = f"Use {subject.instead}"
             findings.append(item.finding(name, problem, hint))
@@ -412,10 +412,6 @@ def _at(value: object, path: str) -> object:
 
 def _set(values: Item) -> Item:
     return {option: value for option, value in values.items() if value is not None}
-
-
-def _dotted(version: Version) -> str:
-    return ".".join(str(part) for part in version)
 
 
 def _shown(value: Any) -> str:

@@ -2,11 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Writes files atomically."""
+"""Writes files atomically, and locks them."""
 
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import os
 import stat
 from collections.abc import Callable, Iterator
@@ -66,3 +67,12 @@ def _adopt(handle: int, target: Path, mode: int | None) -> None:
     wanted = mode if mode is not None else stat.S_IMODE(old.st_mode) if old else 0o644
     if stat.S_IMODE(new.st_mode) != wanted:
         os.fchmod(handle, wanted)
+
+
+def try_lock(descriptor: int) -> bool:
+    """Take the exclusive lock of an open file. Return False if somebody else has it."""
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return False
+    return True

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ..api.connection import Api
 from ..core.changes import Change
-from ..core.findings import Finding, listed
+from ..core.findings import Finding, dotted, listed
 from ..core.resource import Version
 from ..view.nodes import NodeView
 
@@ -25,7 +25,3 @@ def on_all_nodes(api: Api, change: Change, option: str, what: str, since: Versio
         yield change.finding(option, f"{needs}, but {listed(older)}", "Upgrade first")
     elif away := list(filter(view.is_offline, view.nodes)):
         yield change.finding(option, f"{needs}, which cannot be checked for {listed(away)} (offline)", warning=True)
-
-
-def dotted(version: Version) -> str:
-    return ".".join(map(str, version))

@@ -22,7 +22,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ...module_utils.core.errors import InputError, NotInstalled
-from ...module_utils.core.findings import Finding
+from ...module_utils.core.findings import Finding, dotted
 from ...module_utils.node.files import write
 from .images import Product
 from .options import VARIABLE, section
@@ -71,9 +71,9 @@ def problems(image: Contents, product: Product, options: Mapping[str, object]) -
     if "auto-installer-capable" not in image.files or image.product not in ("", product.name):
         yield Finding(product.iso, f"{image.path} is no {product.title} image, or too old for automated installations")
         return
-    release = f"{product.title} {_dotted(image.release)}"
+    release = f"{product.title} {dotted(image.release)}"
     if image.is_older(_OLDEST[product.name]):
-        yield Finding(product.iso, f"expected {_dotted(_OLDEST[product.name])} or later, found {release}")
+        yield Finding(product.iso, f"expected {dotted(_OLDEST[product.name])} or later, found {release}")
     for (part, option), since in _OPTIONS_SINCE.items():
         if option in section(options, part) and image.is_older(since[product.name]):
             problem = f"the installer of {release} does not know it"
@@ -81,10 +81,6 @@ def problems(image: Contents, product: Product, options: Mapping[str, object]) -
     if section(options, "first-boot").get("source") == "from-iso" and "proxmox-first-boot" not in image.files:
         hint = "Use from-url, or add one with proxmox-auto-install-assistant prepare-iso --on-first-boot"
         yield Finding(f"{VARIABLE}.first-boot.source", f"{image.path} has no program for the first boot", hint)
-
-
-def _dotted(release: tuple[int, ...]) -> str:
-    return ".".join(map(str, release))
 
 
 def prepare(image: Path, settings: Mapping[str, str], target: Path, stamp: Path) -> None:

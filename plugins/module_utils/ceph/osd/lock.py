@@ -7,12 +7,12 @@
 from __future__ import annotations
 
 import contextlib
-import fcntl
 from collections.abc import Iterator
 from typing import Any
 
 from ...api.client import Client
 from ...core.wait import Deadline
+from ...node.files import try_lock
 from ...node.hardware.sysfs import names
 from ...node.machine import Machine, Unreadable
 
@@ -26,15 +26,8 @@ def exclusive(machine: Machine, deadline: Deadline) -> Iterator[None]:
     path = machine.path(LOCK)
     path.parent.mkdir(parents=True, exist_ok=True)
     with path.open("a") as file:
-
-        def probe() -> tuple[bool, Any]:
-            try:
-                fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
-                return False, "still running"
-            return True, None
-
-        deadline.until("another run of ceph_osd on this node to finish", probe)
+        what = "another run of ceph_osd on this node to finish"
+        deadline.until(what, lambda: (try_lock(file.fileno()), "still running"))
         yield
 
 

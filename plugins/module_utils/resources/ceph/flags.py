@@ -14,10 +14,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ...core.effects import INTERRUPTS
-from ...core.findings import Finding, listed
+from ...core.findings import Finding, dotted, listed
 from ...core.kinds import BOOL
 from ...core.resource import AtOnce, Field, Item, Resource
-from ..versions import dotted
 from .common import CephResource, other_keys
 from .filesystems import CephFs
 from .pools import CephPool

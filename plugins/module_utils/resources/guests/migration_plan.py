@@ -13,7 +13,7 @@ from functools import cached_property
 from typing import Any
 
 from ...core.errors import ApiError
-from ...core.findings import Finding, listed, missing
+from ...core.findings import Finding, dotted, listed, missing
 from ...guests import identity
 from ...guests.config import Section
 from ...guests.guest import CONTAINER, VM, Guest
@@ -23,7 +23,6 @@ from ...view.cluster import ClusterView
 from ...view.fit import Obstacle, check_newer_data, list_obstacles, take_space
 from ...view.guests import GuestStatus
 from ..replication.readiness import Readiness
-from ..versions import dotted
 from .actions import about, check_lock
 from .local_volumes import Transfer
 from .move import Move

@@ -9,13 +9,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 
 from ....core.changes import Wanted
-from ....core.findings import Finding, listed, missing
+from ....core.findings import Finding, dotted, listed, missing
 from ....guests import identity
 from ....guests.devices import find_storage
 from ....guests.guest import CONTAINER
 from ....guests.options import GuestOptions
 from ....view.cluster import ClusterView
-from ...versions import dotted
 from ..planning.clone_route import CloneRoute
 from ..planning.plan import CloneSource, GuestPlan
 from ..planning.settle import find_templates, list_template_names
