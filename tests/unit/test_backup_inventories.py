@@ -7,7 +7,9 @@ import pytest
 import selfsigned
 import yaml
 from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.certificates import fingerprint
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups import key_files
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import (
     backup,
     backup_server,
@@ -227,3 +229,13 @@ def test_node_that_tests_a_storage(item, store, variables, nodes):
     results = {"ansible_play_hosts": ["pve1", "pve2"], **variables}
     node = host("pve1", cluster, results, pbs1={"pbs_server_datastores": [{**STORE, **store}]})
     assert [(call.on, call.arguments) for call in backup.tests(node)] == [(one, {"storages": ["pbs"]}) for one in nodes]
+
+
+def test_the_phase_reads_a_key_in_a_vault(tmp_path):
+    key, secret = json.dumps({"kdf": None, "data": "canary", "fingerprint": "e5:99"}), VaultSecret(b"right")
+    (tmp_path / "rack.key").write_bytes(VaultLib().encrypt(key, secret))
+    node = host("pve1", {"pve_backup_storages": [{**STORAGE, "encryption_key_file": str(tmp_path / "rack.key")}]})
+    node.run.loader.set_vault_secrets([("default", secret)])
+    assert list(backup.inventory(node)) == []
+    (storage,) = backup.storages_of(node)
+    assert key_files.read(storage.key_file, storage.decrypt) == key

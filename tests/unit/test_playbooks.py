@@ -82,3 +82,38 @@ PHASES = sorted({name for name, _variables in imports("site.yml")} - UNRECORDED)
 def test_only_the_last_task_records_the_end(name):
     *earlier, last = records(name)
     assert (any(earlier), last) == (False, True)
+
+
+def list_tasks(name):
+    return [task for play in yaml.safe_load((PLAYBOOKS / name).read_text()) for task in play.get("tasks", ())]
+
+
+def list_included(tasks):
+    """Return the role and its file, or None for another kind of task."""
+    roles = [task.get("ansible.builtin.include_role") for task in tasks]
+    return [role and (role["name"].rpartition(".")[2], role.get("tasks_from", "main")) for role in roles]
+
+
+FOR_THE_CLUSTER = """
+access alerts backup backup_server_guest ceph ceph_upgrade certificate datacenter drill firewall guest guest_template ha mapping
+patch qdevice resources sdn security storage upgrade
+"""
+
+
+@pytest.mark.parametrize("name", FOR_THE_CLUSTER.split())
+def test_hosts_that_have_not_joined_leave_before_the_work(name):
+    """Otherwise, a standalone host that is listed first would get the objects of the cluster."""
+    harmless = {"ansible.builtin.meta", "ansible.builtin.set_fact"}
+    included = list_included(task for task in list_tasks(f"{name}.yml") if harmless.isdisjoint(task))
+    first = next(one for one in included if one != ("pve_validate", "phase"))
+    assert first == ("pve_validate", "joined" if name == "ceph_upgrade" else "members")
+
+
+def test_an_upgrade_holds_the_cluster_from_its_search_to_its_last_node():
+    """Also while it passes a node without updates, so that a second run cannot overtake it."""
+    tasks = list_tasks("upgrade.yml")
+    gates = {index: task for index, task in enumerate(tasks) if "baremetal.proxmox.cluster_gate" in task}
+    states = [(task["baremetal.proxmox.cluster_gate"]["state"], "when" in task) for task in gates.values()]
+    assert states == [("locked", False), ("unlocked", False)]
+    work = [index for index, one in enumerate(list_included(tasks)) if one and one[0] == "pve_upgrade"]
+    assert min(gates) < min(work) < max(work) < max(gates)

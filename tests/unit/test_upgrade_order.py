@@ -26,13 +26,14 @@ def answer(*updates: str) -> dict[str, Any]:
 
 
 def upgrade(play: Play, directory: Path, *, node: Any, server: Any, has_hook: bool, is_approved: bool) -> Run:
-    """The first search has found nothing on the node. From then on, the hosts give these answers."""
+    """The first search has found nothing on the node. From then on, the hosts give these answers. None is off."""
     hosts: dict[str, Any] = {}
     for name, result in (("pve1", node), ("pbs1", server)):
         python = directory / name
         python.write_text(f"#!/bin/sh\ncat > /dev/null\necho '{json.dumps(result)}'\n")
         python.chmod(0o755)
-        hosts[name[:3]] = {"hosts": {name: {"ansible_connection": "local", "ansible_python_interpreter": str(python)}}}
+        connection = {"ansible_connection": "local" if result else "ssh", "ansible_python_interpreter": str(python)}
+        hosts[name[:3]] = {"hosts": {name: connection}}
     (directory / "hosts.yml").write_text(yaml.safe_dump(hosts))
     extra: dict[str, Any] = {"ansible_become": False, "ansible_pipelining": True}
     if has_hook:
@@ -69,3 +70,9 @@ def test_broken_repository_of_a_backup_server(play: Play, tmp_path: Path, is_app
     assert run.code == 2, run.output
     assert list_steps(run) == ([] if is_approved else ["upgrade.restore"]), run.output
     assert ("PLAY [Upgrade the backup servers]" in run.output) is not is_approved
+
+
+def test_backup_server_that_is_off_does_not_hold_up_the_nodes(play: Play, tmp_path: Path) -> None:
+    run = upgrade(play, tmp_path, node=answer(), server=None, has_hook=False, is_approved=False)
+    assert (run.code, list_steps(run)) == (4, ["upgrade.restore"]), run.output
+    assert "UNREACHABLE" in run.output.partition("PLAY [Upgrade the backup servers]")[2]

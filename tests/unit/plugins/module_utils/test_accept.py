@@ -335,3 +335,21 @@ class TestBackground:
         (work.directory / "watch.pid").write_text(str(os.getpid()))
         work.discard()
         assert not work.directory.exists()
+
+
+@pytest.mark.parametrize(
+    ("file", "line"),
+    [
+        ("pve/nodes/pve1/qemu-server/300.conf", "scsi0: /dev/sdb,size=128M"),
+        ("pve/nodes/pve1/lxc/300.conf", "mp0: /dev/disk/by-id/ata-X,mp=/srv"),
+        ("crypttab", "data /dev/sdb none"),
+        ("fstab", "/dev/sdb /srv ext4 noauto 0 0"),
+    ],
+)
+def test_an_empty_disk_that_a_configuration_names_is_only_read(tmp_path, monkeypatch, file, line):
+    path, link = tmp_path / "etc" / file, tmp_path / "dev/disk/by-id/ata-X"
+    for folder in (path.parent, link.parent):
+        folder.mkdir(parents=True)
+    link.symlink_to("../../sdb")
+    path.write_text(f"{line}\n")
+    assert [one.method for one in targets(tmp_path, monkeypatch)] == ["read"]

@@ -200,6 +200,12 @@ def test_bad_input_changes_nothing(site, options, message):
     assert (site.writes, site.node_of(103)) == ([], "pve3")
 
 
+def test_a_node_that_is_online_keeps_its_guests(site):
+    site.add_vm(103, "wiki", "nas")
+    assert not site.recover()["changed"]
+    assert (site.writes, site.node_of(103)) == ([], "pve3")
+
+
 @pytest.mark.parametrize("address", ["192.0.2.3", "198.51.100.3", "203.0.113.9"], ids=["node", "inventory", "guest"])
 def test_an_answer_refuses(site, address):
     site.add_vm(101, "cloud", "nas", ipconfig0="ip=203.0.113.9/24")

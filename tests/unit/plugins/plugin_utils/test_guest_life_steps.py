@@ -69,3 +69,10 @@ def test_approved_rebuild_covers_its_rest_but_no_further_loss():
     assert covers(approved, rebuild({}, new)) and covers(approved, rebuild({}, {}))
     assert not covers(approved, rebuild(old | {"volumes": ["a", "b"]}, new))
     assert not covers(approved, rebuild(old, {"memory": 2048}))
+
+
+@pytest.mark.parametrize("kind", ["vm", "container"])
+@pytest.mark.parametrize(("variables", "protects"), [({}, True), ({"pve_guest_protect_backups": False}, False)])
+def test_a_new_guest_protects_the_backups_of_its_vmid(kind, variables, protects):
+    (call,) = step({"pve_guests": [SHOP | {"kind": kind, "image": "local:any"}], **variables}, ["guest"]).calls
+    assert call.arguments["config"][kind]["protect_backups"] is protects

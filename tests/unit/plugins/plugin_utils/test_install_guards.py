@@ -11,6 +11,7 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.action import install_check
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import install
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
 
@@ -22,6 +23,13 @@ KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI" + "A" * 43
 
 class Hostvars(dict):
     raw_get = dict.get
+
+
+def survey(arguments, options, login):
+    action = install_check.ActionModule.__new__(install_check.ActionModule)
+    action._task = SimpleNamespace(args=arguments)
+    action._connection = SimpleNamespace(get_option=options.get, exec_command=login)
+    return action.run()
 
 
 class Machine:
@@ -50,10 +58,8 @@ class Machine:
             return 2, b"", b""
 
         (call,) = task(self.run(**variables), "install.survey").calls
-        action = install_check.ActionModule.__new__(install_check.ActionModule)
-        action._task = SimpleNamespace(args=call.arguments)
-        action._connection = SimpleNamespace(get_option=self.options.get, exec_command=login)
-        return decided(self.run(**variables, **{"__pve_install_found": action.run()}), "install.wanted")
+        found = survey(call.arguments, self.options, login)
+        return decided(self.run(**variables, **{"__pve_install_found": found}), "install.wanted")
 
 
 @pytest.fixture
@@ -124,6 +130,21 @@ class TestSilentMachine:
 @pytest.mark.parametrize("error", [None, CLOSED, "Permission denied (publickey).", "Host key verification failed."])
 def test_machine_that_answers_is_kept(machine, error):
     assert not machine.is_installed(error)
+
+
+@pytest.mark.parametrize(("nodes", "is_wanted"), [(b"pve1\npve2\n", False), (b"pve2\npve11\n", True)])
+def test_node_outside_the_limit_is_asked_for_the_members(machine, nodes, is_wanted):
+    def login(command, **_options):
+        assert "ls /etc/pve/nodes" in command
+        return 0, nodes, b""
+
+    limited = dict.fromkeys(("ansible_play_hosts", "ansible_play_hosts_all"), ("pve1",))
+    limited |= {"hostvars": Hostvars(pve2={"inventory_hostname": "pve2"})}
+    limited |= {"__pve_install_found": {"system": None, "install": True, "members": []}}
+    (call,) = install.neighbors(machine.run(**limited).own)
+    assert call.on == "pve2"
+    answers = {"__pve_install_neighbors": {"results": [survey(call.arguments, machine.options, login)]}}
+    assert decided(machine.run(**limited, **answers), "install.wanted") is is_wanted
 
 
 @pytest.mark.parametrize("switch", BOTH)

@@ -4,6 +4,10 @@
 
 """Which host does what in shutdown.yml and startup.yml."""
 
+import json
+import socket
+
+import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
@@ -96,3 +100,24 @@ def test_power_comes_from_either_bmc_or_the_button():
     assert installed.calls[0].arguments["address"] == "old"
     assert "Press its power button" in task(run("pve1", off=NODES), "startup.power").notes[0]
     assert task(run("pve1", pve_power_bmc=BMC), "startup.power").calls == []
+
+
+@pytest.mark.slow
+def test_a_bmc_that_fails_does_not_end_the_startup(play, tmp_path):
+    """pve2 has no BMC, so only pve1 fails."""
+    tasks = [
+        {"set_fact": {"__pve_power_found": {"up": False}}},
+        {"import_role": {"name": "baremetal.proxmox.pve_power", "tasks_from": "turn_on", "rolespec_validate": False}},
+        {"debug": {"msg": "waiting for {{ inventory_hostname }}"}},
+    ]
+    only = {"hosts": "pve", "gather_facts": False, "any_errors_fatal": True, "tasks": tasks}
+    (tmp_path / "play.yml").write_text(json.dumps([only]))
+    with socket.socket() as deaf:
+        deaf.bind(("127.0.0.1", 0))
+        # without its CA, the module fails at once
+        bmc = {**BMC, "address": f"127.0.0.1:{deaf.getsockname()[1]}", "ca_path": str(tmp_path / "missing.pem")}
+        hosts = {"pve1": {"pve_power_bmc": bmc}, "pve2": {}}
+        (tmp_path / "hosts.json").write_text(json.dumps({"pve": {"hosts": hosts}}))
+        run = play(tmp_path / "hosts.json", playbook=str(tmp_path / "play.yml"))
+    assert run.code == 0 and "The BMC has not turned pve1 on" in run.output, run.output
+    assert "waiting for pve1" in run.output and "waiting for pve2" in run.output

@@ -5,7 +5,7 @@
 """A QDevice stays while a node is taken back, and is set up again afterwards."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import qdevice
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import cluster, qdevice
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import POSTPONED, READ, SEEN
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_members import alone, node, run
@@ -45,3 +45,20 @@ def test_the_plan_sets_the_qdevice_up_for_any_node_that_lacks_it(state, postpone
     planning = run({"pve1": served(1), "pve2": served(2, state)}, variable=SEEN, **MANAGED, **variables)
     planning.planning = True
     assert len(list(qdevice.vote(planning.own))) == calls
+
+
+def test_the_plan_sets_up_a_qdevice_that_was_removed_by_hand():
+    variables = {"pve_cluster_members": ["pve1", "pve2"], "pve_cluster_links": [], **MANAGED}
+    planning = run({"pve1": node(1, qdevice=None), "pve2": node(2, qdevice=None)}, variable=SEEN, **variables)
+    planning.planning = True
+    assert [call.arguments for call in qdevice.vote(planning.own)] == [{"address": ADDRESS}]
+
+
+def test_a_third_node_takes_the_place_of_the_qdevice():
+    """It goes before the join, and does not come back."""
+    answers = {"pve1": served(1), "pve2": served(2), "pve3": alone(3)}
+    planning = run(answers, variable=SEEN, pve_cluster_links=[], **MANAGED)
+    planning.planning = True
+    assert [call.arguments for call in cluster.qdevice(planning.own)] == [{"state": "absent"}]
+    assert list(qdevice.vote(planning.own)) == []
+    assert [call.arguments for call in qdevice.vote(joining(served(2), **MANAGED).own)] == [{"state": "absent"}]

@@ -47,6 +47,22 @@ def test_overridden_keeps_shared_storage():
     assert options["storage"]["keep"] == ["guests"]
 
 
+@pytest.mark.parametrize(
+    ("variable", "item"),
+    [
+        ("pve_ceph_pools", {"name": "kept", "add_storages": True}),
+        ("pve_ceph_filesystems", {"name": "kept", "add_storage": True}),
+        ("pve_ceph_external", {"storage": "kept", "type": "rbd", "monhost": ["192.0.2.99"]}),
+        ("pve_storage_local", {**POOL, "name": "kept"}),
+        ("pve_backup_storages", {"storage": "kept", "host": "pbs1", "datastore": "store1"}),
+        ("pve_backup_jobs", {"id": "nightly", "storage": "kept"}),
+    ],
+)
+def test_overridden_keeps_the_storages_of_other_variables(variable, item):
+    options = storage.modules(host(**{variable: [item]}, pve_storage_state="overridden"))
+    assert options["storage"]["keep"] == ["kept"]
+
+
 def test_resolvers_are_set_on_each_node():
     (call,) = calls("node_options.node", pve_datacenter_node_dns={"servers": ["192.0.2.53"]})
     assert call["config"] == {"node_dns": {"config": {"servers": ["192.0.2.53"]}, "state": "merged"}}
