@@ -25,6 +25,7 @@ from site_under_test import ROOT, Rack, Run, Site
 BUILD = builds.CLUSTER
 NO_POOLS = {"pve_ceph_pools": [], "pve_ceph_filesystems": [], "pve_ceph_mds": []}
 OBJECTS, S3_OBJECTS = 300, 200
+LOG_LENGTHS = ("osd_min_pg_log_entries", "osd_max_pg_log_entries", "osd_pg_log_trim_min")
 ADDRESS = "10.99.0.100"
 CREDENTIALS = "/etc/pve/priv/s3-backup"
 CLIENT = Path(__file__).with_name("s3_client.py")
@@ -208,7 +209,7 @@ def fill(made: Ceph) -> None:
         "pve1", "ceph osd pool create data 32 32 --autoscale-mode off; ceph osd pool application enable data rados"
     )
     # with a short log, Ceph has to backfill, as in a cluster that has been in use
-    for name in ("osd_min_pg_log_entries", "osd_max_pg_log_entries", "osd_pg_log_trim_min"):
+    for name in LOG_LENGTHS:
         made.run("pve1", f"ceph config set osd {name} 1")
     wait_for(lambda: made.json("status")["pgmap"]["num_pgs"] >= 32, "the new pool", 120)
     made.site.run("pve1", ["python3", "-c", WRITE])
@@ -317,9 +318,12 @@ def fixture_made(running: Ceph, tmp_path_factory: pytest.TempPathFactory) -> Gat
         "pve_ceph_rgw_buckets": [{"name": "backup", "owner": "backup"}],
     }
     variables.write_text(json.dumps(given))
+    for name in LOG_LENGTHS:
+        running.run("pve1", f"ceph config rm osd {name}")
     made = Gateways(running, variables, certificate)
     made.converge()
     assert len(osds(running)) == 6
+    running.settle(seconds=300)
     return made
 
 
@@ -352,3 +356,23 @@ def test_no_secret_is_shown_and_a_second_run_changes_nothing(made: Gateways):
     journal = made.ceph.run("pve1", "journalctl --output=cat")
     for secret in secrets:
         assert secret.splitlines()[-2:][0] not in run.output + journal
+
+
+def test_a_gateway_that_stops_loses_the_address(made: Gateways):
+    first = made.owner
+    made.ceph.run(first, f"systemctl stop ceph-radosgw@rgw.{first}")
+    wait_for(lambda: not made.owns(first), "the other gateway", 20)
+    made.transfer(write=True, prefix="after", objects=5)
+
+
+def test_a_gateway_is_removed_and_the_other_follows_the_certificate_of_its_node(made: Gateways):
+    """Proxmox VE renews it without a run."""
+    own = {"pve_ceph_rgw_certificate": None, "pve_ceph_rgw_key": None}
+    made.converge(*extra({"pve_ceph_rgw": ["pve1"], "pve_ceph_rgw_remove": ["pve2"], **own}))
+    assert "client.rgw.pve2" not in made.ceph.run("pve1", "ceph auth ls")
+    assert not made.ceph.run("pve2", "ls -A /var/lib/ceph/radosgw").split()
+    process = "systemctl show --value --property=MainPID ceph-radosgw@rgw.pve1"
+    first = made.ceph.run("pve1", process)
+    assert first != "0\n"
+    made.ceph.run("pve1", "cd /etc/pve/nodes/pve1; cp pve-ssl.key new.key; mv new.key pve-ssl.key")
+    wait_for(lambda: made.ceph.run("pve1", process) not in (first, "0\n"), "a restart", 30)

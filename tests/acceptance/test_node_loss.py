@@ -150,6 +150,15 @@ def test_a_node_with_a_new_boot_disk_is_taken_back(ceph, containers, tmp_path):
     assert_converged(ceph, tmp_path)
 
 
+def test_a_damaged_monitor_is_created_anew(ceph):
+    store = "/var/lib/ceph/mon/ceph-pve2/store.db"
+    ceph.run("pve2", f"systemctl stop ceph-mon@pve2 && shred --exact -n 1 {store}/*.sst {store}/MANIFEST-*")
+    wait_for(lambda: "pve2" not in ceph.json("quorum_status")["quorum_names"], "a quorum of two", 60)
+    assert recover(ceph, nodes="pve2").code == 0
+    assert sorted(ceph.json("quorum_status")["quorum_names"]) == NODES
+    ceph.run("pve2", "ls /var/lib/ceph/set-aside/mon-pve2-*/store.db")
+
+
 @pytest.fixture(name="first_attempt", scope="module")
 def fixture_first_attempt(ceph, containers):
     """Two nodes are lost for good. The restore of a VM would hang on the blocked pools, so it waits for the second run."""

@@ -72,3 +72,9 @@ def test_the_last_node_does_without_the_qdevice(site):
     assert not re.search("device|pve2", site.run("pve1", ["cat", "/etc/pve/corosync.conf"]))
     site.run("pve1", ["systemctl", "restart", "corosync"])
     site.run("pve1", ["timeout", "60", "sh", "-c", "until rm /etc/pve/lost; do sleep 1; done"])
+
+
+def test_a_new_machine_takes_the_name_of_the_removed_node(site):
+    site.rack.replace("pve2")
+    site.converge(*QDEVICE)
+    assert states(site, "pve1") == states(site, "pve2") == [VOTING, VOTING]
