@@ -1,4 +1,4 @@
-"""A backup server and a cluster of one node that backs up to it, file backups, and a reinstalled server.
+"""A backup server and a cluster of one node that backs up to it, file backups, and the loss of the server.
 
 The tests build on each other.
 """
@@ -7,13 +7,15 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import stat
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import yaml
 from pve_rehearsal.rack.rack import Rack
-from pve_rehearsal.rack.spec import load_spec
+from pve_rehearsal.rack.spec import load_spec, parse_spec
 from site_under_test import ROOT, Site
 
 SPEC = ROOT / "tests/rack/specs/backup.yml"
@@ -29,6 +31,7 @@ JOBS = [
 ]
 FILES = ("-e", json.dumps({"pve_backup_files": JOBS}))
 TOOL = "/usr/local/sbin/baremetal-file-backup"
+MANAGER = "proxmox-backup-manager"
 
 
 class Backup(Site):
@@ -241,7 +244,9 @@ def test_a_mount_from_elsewhere(made: Backup):
     arguments = ("-e", json.dumps(elsewhere))
     assert made.converge(*arguments, playbook="backup_server.yml").changed["pbs1"] > 0
     assert made.run("pbs1", ["ls", "-A", "/srv/elsewhere"]).split() == ["store"]
+    made.rack.reboot("pbs1")
     assert made.converge(*arguments, playbook="backup_server.yml").changed["pbs1"] == 0
+    assert "store" in made.run("pbs1", ["ls", "-A", "/mnt/nas"])
 
 
 def test_a_datastore_that_is_not_there_does_not_stop_the_others(made: Backup):
@@ -266,3 +271,45 @@ def test_beside_proxmox_ve(made: Backup):
     assert made.converge(*arguments, playbook="backup_server.yml").changed["pve1"] == 0
     assert made.converge(playbook="host.yml").changed["pve1"] == 0
     assert made.converge(playbook="backup.yml").changed["pve1"] == 0
+
+
+def add_server_with_a_copy(site: Site, inventory: Path) -> Site:
+    """pbs2 pulls from pbs1, and would remove whatever pbs1 lacks. Its variables go into C(inventory)."""
+    machines = yaml.safe_load(SPEC.read_text())
+    machines["nodes"].append({**machines["nodes"][-1], "name": "pbs2"})
+    grown = Site(Rack.bring_up(parse_spec(machines, str(SPEC), site.rack.name, site.rack.spec.release)))
+    user, password = "sync@pbs", "only for the copy"
+    grown.run("pbs1", [MANAGER, "user", "create", user, "--password", password])
+    grown.run("pbs1", [MANAGER, "acl", "update", "/datastore/store1", "DatastoreReader", "--auth-id", user])
+    (fingerprint,) = re.findall(r"Fingerprint \(sha256\): (\S+)", grown.run("pbs1", [MANAGER, "cert", "info"]))
+    remote = {"name": "main", "host": grown.rack.spec.node("pbs1").address, "fingerprint": fingerprint}
+    job = {"id": "copy", "store": "store1", "remote": "main", "remote_store": "store1", "remove_vanished": True}
+    keeper = {
+        "pbs_server_remotes": [{**remote, "auth_id": user, "password": password}],
+        "pbs_server_sync_jobs": [{**job, "schedule": "yearly"}],
+    }
+    inventory.write_text(json.dumps({"pbs": {"hosts": {"pbs2": keeper}}}))
+    grown.converge("-i", str(inventory), "--limit", "pbs2", playbook="backup_server.yml")
+    grown.run("pbs2", [MANAGER, "sync-job", "run", "copy"])
+    return grown
+
+
+def list_snapshots(site: Site, server: str) -> list[str]:
+    return sorted(site.run(server, ["find", f"{DATASTORE}/ns/files", "-name", "2*Z", "-printf", "%P\n"]).split())
+
+
+def test_server_that_has_lost_its_disk_is_recovered_from_a_copy(site: Site, tmp_path: Path):
+    inventory = tmp_path / "servers.json"
+    grown = add_server_with_a_copy(site, inventory)
+    before = list_snapshots(grown, "pbs1")
+    assert list_snapshots(grown, "pbs2") == before
+    grown.rack.replace("pbs1")
+    grown.converge("-i", str(inventory), *FILES, "-e", "pbs_server_recover=pbs1", playbook="backup_server_recovery.yml")
+    assert list_snapshots(grown, "pbs1") == list_snapshots(grown, "pbs2") == before
+    assert "yearly" in grown.run("pbs2", ["cat", "/etc/proxmox-backup/sync.cfg"])
+    oldest = next(one for one in before if one.startswith("host/pve1-node/"))
+    restore = [TOOL, "restore", "node", oldest, "etc-pve.pxar", "/var/tmp/recovered"]
+    grown.run("pve1", ["systemd-run", "--wait", "--pipe", *restore])
+    grown.run("pve1", ["cmp", "/var/tmp/recovered/priv/storage/pbs.enc", f"{KEPT}/pbs.enc"])
+    # only the owner of a group can add to it
+    assert start(grown, "node") == 0

@@ -121,3 +121,22 @@ def test_second_link_is_added_and_the_first_renumbered(site: Site):
 def test_same_links_and_the_default_change_nothing(site: Site):
     for variables in (links(RENUMBERED, MANAGEMENT), links()):
         assert set(site.converge(*extra(variables), playbook="cluster.yml").changed.values()) == {0}
+
+
+def test_link_is_removed(site: Site):
+    with quorum_log(site) as log:
+        site.converge(*extra(links(RENUMBERED)), playbook="cluster.yml")
+    log.assert_quorate(*site.nodes, members=3)
+    assert_links(site, "10.96")
+
+
+def test_playbook_of_sdn_brings_a_vnet_to_all_nodes(site: Site):
+    lists = {"pve_sdn_zones": [{"zone": "lan", "type": "simple"}], "pve_sdn_vnets": [{"vnet": "office", "zone": "lan"}]}
+    site.converge(*extra(lists), playbook="sdn.yml")
+    assert all("iface office" in text for text in read(site, "/etc/network/interfaces.d/sdn"))
+
+
+def test_playbook_of_the_firewall_writes_a_group(site: Site):
+    groups = [{"group": "ssh", "rules": [{"type": "in", "action": "ACCEPT", "macro": "SSH"}]}]
+    site.converge(*extra({"pve_firewall_groups": groups}), playbook="firewall.yml")
+    assert all("[group ssh]" in text for text in read(site, "/etc/pve/firewall/cluster.fw"))

@@ -143,6 +143,13 @@ def test_imported_disks_have_the_same_content(first: Site):
 
 
 @pytest.mark.usefixtures("undisturbed")
+def test_the_playbook_of_mappings_restores_one(first: Site):
+    first.run("pve1", ["pvesh", "delete", "/cluster/mapping/usb/licence"])
+    first.converge(playbook="mapping.yml")
+    assert "0529:0001" in first.run("pve1", ["cat", "/etc/pve/mapping/usb.cfg"])
+
+
+@pytest.mark.usefixtures("undisturbed")
 def test_a_member_that_is_down_is_told_and_stops_nobody_else(first: Site):
     others = [node.name for node in first.rack.spec.nodes if node.name != "pve3"]
     first.rack.cut("pve3")
