@@ -42,6 +42,10 @@ def _delete_named_items(story):
             variables[variable] = [one for one in variables[variable] if not split_words(one) & names]
 
 
+def list_doubtful_guests(text):
+    return sorted(set(re.findall(r"(\d+) \S+ stays down(?:(?!stays down).)*list it in pve_recover_guests", text)))
+
+
 def _follow_errors(story, text):
     """Do what needs no playbook. Return the extra variables that the text suggests."""
     locked = re.findall(r"(\d+) \S+ is not back: [^;]* is locked", text)
@@ -54,9 +58,8 @@ def _follow_errors(story, text):
         story.call("PUT", f"/cluster/ha/resources/{sid}", state="disabled")
     if commits := re.findall(r"pve_superseded_commits=([\w,]+)", text):
         return {"pve_superseded_commits": commits[0]}
-    doubtful = re.findall(r"(\d+) \S+ stays down(?:(?!stays down).)*list it in pve_recover_guests", text)
-    if doubtful:
-        return {"pve_recover_guests": sorted(set(doubtful))}
+    if doubtful := list_doubtful_guests(text):
+        return {"pve_recover_guests": doubtful}
     hopeless = re.findall(r"(\d+) \S+ stays down on \w+\. Cannot be saved", text)
     return {"pve_recover_exclude": sorted(set(hopeless))} if hopeless and "pve_recover_exclude" in text else {}
 
@@ -72,15 +75,19 @@ def _consent_to_removals(story, text):
 
 def _insist(story, playbook, limit=None, **extra):
     """Return the playbook with its errors, unless one of three runs succeeds. Mistakes in the inventory cost none of them."""
-    attempts = 0
+    attempts, listed = 0, set()
     while attempts < RUNS:
         outcome, variables = story.run(playbook, limit=limit, **extra), copy.deepcopy(story.checkout.variables)
+        text = " ".join(outcome.readable.split())
         if outcome.code == 0:
             # the other guests were left out
-            if extra.pop("pve_recover_guests", None) and "It was left out" in outcome.readable:
+            if extra.pop("pve_recover_guests", None) and "It was left out" in text:
+                continue
+            if waiting := set(list_doubtful_guests(text)) - listed:
+                extra["pve_recover_guests"] = sorted(waiting)
+                listed |= waiting
                 continue
             return []
-        text = " ".join(outcome.readable.split())
         suggested = _follow_errors(story, text)
         is_advised = suggested or re.search("unlock|is locked", text) or _consent_to_removals(story, text)
         if "Errors in the inventory" in text or (playbook in ("site", "recover") and not is_advised):

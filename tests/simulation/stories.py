@@ -8,7 +8,7 @@ import re
 import shutil
 from dataclasses import dataclass
 
-from . import driver, faults, invariants
+from . import advice, driver, faults, invariants
 from .actions import Validation
 from .events import EVENTS
 from .inventory import Checkout
@@ -216,7 +216,8 @@ class Story:
         if outcome.code != 0 and outcome.writes:
             self._unfinished[run.playbook] = run.extra
         for node in run.lost_nodes:
-            is_complete = "node returns" not in outcome.struck and not run.is_selective
+            leaves_guests = run.is_selective or advice.list_doubtful_guests(outcome.readable)
+            is_complete = "node returns" not in outcome.struck and not leaves_guests
             if node in self.world.online and outcome.code == 0 and is_complete:
                 self._recovered.discard(node)
             elif outcome.writes:

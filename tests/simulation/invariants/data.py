@@ -128,6 +128,8 @@ def messages_name_the_true_source(story, run):
             yield f'says "its own disks" of a copy: {slot} of {vmid}: {line}'
         elif source and source[2]:
             said = calendar.timegm(time.strptime(source[2], "%Y-%m-%d %H:%M"))
-            overwritten = max((write.time for write in writes.values() if write.parent == new), default=said)
+            # an earlier restore has left a branch that the guest no longer had
+            history = story.world.data.trace([old]) if old else writes
+            overwritten = max((writes[stamp].time for stamp in history if writes[stamp].parent == new), default=said)
             if writes[new].time > said + 60 or overwritten < said:
                 yield f"gives the wrong age: {slot} of {vmid}: {line}"

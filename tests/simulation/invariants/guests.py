@@ -31,6 +31,10 @@ def _list_obstacles(world, state, guest):
     return _list_lacks(world, guest, guest.node) | ({"a volume": missing[0]} if missing else {})
 
 
+def _stays_down(run, vmid):
+    return bool(re.search(rf"\b{vmid} \S+ stays down", run.outcome.readable))
+
+
 @invariant
 def guests_fit_their_nodes(story, run):
     """No guest is put on a node where it cannot run. If the user has chosen that node, the run says what it lacks."""
@@ -38,6 +42,9 @@ def guests_fit_their_nodes(story, run):
     for vmid, guest in run.after.guests.items():
         old = run.before.guests.get(vmid)
         if old and (old.node == guest.node or vmid in world.data.list_failed_over()):
+            continue
+        # docs/recovery.md: the configuration goes back to its place if its restore fails
+        if f"priv/baremetal-proxmox-lost-guests/{vmid}.conf" in run.before.files and _stays_down(run, vmid):
             continue
         earlier = _list_obstacles(world, run.before, old) if old else {}
         for kind, name in _list_obstacles(world, run.after, guest).items():
