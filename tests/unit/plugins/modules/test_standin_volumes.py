@@ -153,6 +153,13 @@ def test_a_lost_volume_prevents_the_start(cluster, monkeypatch, storage, error):
     assert outcome(cluster, "POST", "/nodes/pve1/qemu/100/status/start").startswith(error)
 
 
+def test_a_guest_does_not_start_where_its_storage_is_not_enabled(cluster):
+    vm(cluster, "tank")
+    cluster.call("PUT", "/storage/tank", nodes="pve2")
+    error = outcome(cluster, "POST", "/nodes/pve1/qemu/100/status/start")
+    assert error == "storage 'tank' is not available on node 'pve1'"
+
+
 @pytest.mark.parametrize("storage", ["files", "nas"])
 def test_a_deleted_file_stays_lost(cluster, storage):
     vm(cluster, storage)

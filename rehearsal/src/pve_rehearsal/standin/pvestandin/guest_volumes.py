@@ -8,7 +8,7 @@ from collections.abc import Collection
 from . import devices, guests, paths, pvefiles
 from .devices import Config
 from .errors import Failure
-from .storage import activation, datasets, volumes
+from .storage import activation, config, datasets, volumes
 
 
 def named(of: str, guest: guests.Guest) -> dict[str, int]:
@@ -28,6 +28,8 @@ def activate(of: str, settings: Config) -> None:
     """For a start. A lost cloud-init drive is made again (commit_cloudinit_disk of PVE/QemuServer/Cloudinit.pm)."""
     for key in filter(devices.VOLUMES[of].fullmatch, sorted(settings)):
         volid = devices.parse(str(settings[key]))[0]
+        if (name := volid.partition(":")[0]) in config.read().ids:
+            activation.enabled(name)
         if "-cloudinit" in volid and volumes.owner(volid):
             volumes.provide(volid, devices.CLOUD_INIT_SIZE)
         activation.require(volid, of)

@@ -9,8 +9,8 @@ from typing import Any
 
 from . import calendar, devices, faults, guests, peers, pvefiles
 from .errors import Failure
+from .storage import activation, datasets, records
 from .storage import config as storage
-from .storage import datasets, records
 from .text import truth
 
 NEW = {"fail_count": 0, "last_sync": 0, "last_try": 0}
@@ -71,6 +71,8 @@ def _prepare_target(ledger: datasets.Ledger, name: str, target: str, wanted: lis
         since = f"--last_sync {ledger.states[name]['last_sync']}"
         command = " ".join([*ssh, "-- pvesr prepare-local-job", name, *wanted, since])
         raise Failure(f"command '{command}' failed: exit code 255")
+    for volid in wanted:
+        activation.enabled(volid.partition(":")[0], target)
     there = ledger.snapshots.setdefault(target, {})
     for volid in list(there):
         if name in there[volid] and volid not in wanted:

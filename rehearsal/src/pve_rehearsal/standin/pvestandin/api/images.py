@@ -13,7 +13,7 @@ from ..errors import Failure, bad_parameters
 from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..section import Section
-from ..storage import config, features, files, placeholders, probe, volumes
+from ..storage import activation, config, features, files, placeholders, probe, volumes
 from ..text import encode_text, truth
 from . import vzdump
 
@@ -50,7 +50,7 @@ def download_template(ctx: Context, params: dict[str, Any]) -> str:
     name, storage = params["template"], params["storage"]
     if name not in (known := _templates()):
         raise bad_parameters({"template": "no such template"})
-    section = _enabled(storage, ctx.node)
+    section = activation.enabled(storage, ctx.node)
     if "vztmpl" not in section["content"]:
         raise Failure(f"storage '{storage}' does not support templates")
     target = _target(section, "vztmpl", name)
@@ -63,7 +63,7 @@ def download_template(ctx: Context, params: dict[str, Any]) -> str:
 @endpoint("POST", "/nodes/{node}/storage/{storage}/download-url")
 def download(ctx: Context, params: dict[str, Any]) -> str:
     storage, kind = params["storage"], params["content"]
-    section = _enabled(storage, ctx.node)
+    section = activation.enabled(storage, ctx.node)
     if not section.get("path"):
         raise Failure(f"can't upload to storage type '{section['type']}', not a file based storage!")
     if kind not in section["content"]:
@@ -92,7 +92,7 @@ def download(ctx: Context, params: dict[str, Any]) -> str:
 
 @endpoint("POST", "/nodes/{node}/storage/{storage}/oci-registry-pull")
 def pull(ctx: Context, params: dict[str, Any]) -> str:
-    section = _enabled(params["storage"], ctx.node)
+    section = activation.enabled(params["storage"], ctx.node)
     if "vztmpl" not in section["content"]:
         raise Failure(f"storage '{params['storage']}' is not configured for content-type 'vztmpl'")
     name = re.sub(r"[^a-zA-Z0-9_.-]", "_", params.get("filename", params["reference"]).rpartition("/")[2]) + ".tar"
@@ -151,15 +151,6 @@ def remove_work(target: str, volume: str) -> None:
     else:
         print(f"disk image '{target}' does not exist")
     print(f"Removed volume '{volume}'")
-
-
-def _enabled(storage: str, node: str) -> Section:
-    section = config.get(config.read(), storage)
-    if truth(section.get("disable")):
-        raise Failure(f"storage '{storage}' is disabled")
-    if not config.on_node(section, node):
-        raise Failure(f"storage '{storage}' is not available on node '{node}'")
-    return section
 
 
 def _target(section: Section, kind: str, name: str) -> str:

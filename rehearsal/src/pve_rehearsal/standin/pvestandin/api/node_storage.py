@@ -11,7 +11,7 @@ from ..formats import VOLUME_TYPES
 from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..section import Sections
-from ..storage import config, files, imports, probe, volumes
+from ..storage import activation, config, files, imports, probe, volumes
 from ..storage.types import storage_types
 from ..text import hash_order, split_list, truth
 
@@ -108,7 +108,7 @@ def content(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
     found = [volume for one in ([kind] if kind else files.LISTED) for volume in files.listed(name, section, one)]
     allowed_types = {VOLUME_TYPES.get(one, one) for one in section["content"]}
     if wanted := allowed_types & {"images", "rootdir"} & ({kind} if kind else allowed_types):
-        stores.enabled(name)
+        activation.enabled(name)
         if section["type"] == "dir":
             probe.activate(name, section)
         known = pvefiles.guests()

@@ -11,7 +11,7 @@ from ..backups.directory import Directory
 from ..errors import Failure, bad_parameters, forbidden, not_implemented
 from ..permissions import Permissions
 from ..registry import Context
-from ..storage import probe
+from ..storage import activation, probe
 from ..text import truth
 
 _OPTIONS = re.compile(
@@ -87,7 +87,7 @@ def _check_mounts(ctx: Context, settings: dict[str, Any], default: str) -> None:
         elif ctx.user != "root@pam":
             raise forbidden("mount point type bind is only allowed for root@pam")
     for name in sorted(used):
-        section = stores.enabled(name)
+        section = activation.enabled(name)
         if not {"rootdir", "ct-vol"} & section["content"]:
             raise bad_parameters({"storage": f"storage '{name}' does not support container directories"})
         Permissions().check(ctx.user, f"/storage/{name}", ["Datastore.AllocateSpace"])

@@ -12,7 +12,7 @@ from ..backups import directory, dump, stores
 from ..errors import Failure, not_implemented
 from ..permissions import Permissions
 from ..registry import Context, endpoint
-from ..storage import imports, volumes
+from ..storage import activation, imports, volumes
 from ..text import split_list, truth
 from . import backup
 
@@ -49,7 +49,7 @@ def defaults(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     name = found["storage"] = params.get("storage") or found.get("storage") or "local"
     Permissions().check(ctx.user, f"/storage/{name}", ["Datastore.Audit", "Datastore.AllocateSpace"], any_of=True)
     dump.check_storage(name)
-    section = stores.enabled(name)
+    section = activation.enabled(name)
     if section.get("path"):
         found["dumpdir"] = directory.shown(directory.Directory(name, section).path)
     return {**found, "prune-backups": section.get("prune-backups", found["prune-backups"])}
@@ -105,7 +105,7 @@ def remove_work(volid: str) -> None:
 
 def _prune(params: dict[str, Any], *, dry: bool) -> list[dict[str, Any]]:
     name = params["storage"]
-    section = stores.enabled(name)
+    section = activation.enabled(name)
     if "backup" not in section["content"]:
         raise Failure(f"storage '{name}' does not support backups")
     keep = params.get("prune-backups") or section.get("prune-backups")

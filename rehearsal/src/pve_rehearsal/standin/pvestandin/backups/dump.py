@@ -91,7 +91,7 @@ def job(node: str, vmids: list[str], given: dict[str, Any], max_protected: int) 
         errors.append(f"could not get storage information for '{name}': {error.message}")
     if errors:
         raise Failure("\n".join(errors))
-    section = stores.enabled(name)
+    section = activation.enabled(name)
     options = {**defaults(), **{key: section[key] for key in ("prune-backups",) if key in section}, **given}
     patterns = given.get("exclude-path", [])
     patterns = [*defaults().get("exclude-path", []), *(patterns.split("\0") if isinstance(patterns, str) else patterns)]

@@ -14,8 +14,8 @@ from .. import configs, copies, devices, faults, guests, identities, paths, pvef
 from ..devices import Config
 from ..errors import ApiError, Failure
 from ..permissions import Permissions
+from ..storage import activation, probe, records, volumes
 from ..storage import config as storage
-from ..storage import probe, records, volumes
 from ..text import truth
 from . import restoring, stores
 from .directory import File
@@ -137,7 +137,7 @@ def _write_disks(backup: Opened, vmid: str, disks: dict[str, _Disk], taken: set[
     made: dict[str, str] = {}
     try:
         for slot, disk in sorted(disks.items()):
-            probe.activate(disk.storage, stores.enabled(disk.storage))
+            probe.activate(disk.storage, activation.enabled(disk.storage))
             if disk.archive:
                 volid = devices.allocated("qemu", disk.storage, vmid, {*taken, *made.values()}, form=disk.format)
             else:

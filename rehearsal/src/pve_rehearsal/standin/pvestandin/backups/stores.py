@@ -6,21 +6,12 @@ from .. import paths, schema
 from ..errors import Failure
 from ..formats import PROPERTY_FORMATS
 from ..permissions import Permissions
-from ..section import Section
 from ..storage import config, probe
+from ..storage.activation import enabled
 from ..text import truth
 from .directory import Directory
 from .model import Keep, Store
 from .server import Server
-
-
-def enabled(storage: str) -> Section:
-    section = config.get(config.read(), storage)
-    if truth(section.get("disable")):
-        raise Failure(f"storage '{storage}' is disabled")
-    if not config.on_node(section, paths.node_name()):
-        raise Failure(f"storage '{storage}' is not available on node '{paths.node_name()}'")
-    return section
 
 
 def get(storage: str, *, activate: bool = False) -> Store:

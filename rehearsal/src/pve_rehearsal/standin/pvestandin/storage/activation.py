@@ -1,14 +1,25 @@
-"""How the use of a lost volume fails (activate_volume of the plugins in PVE/Storage)."""
+"""How the use of a storage or a lost volume fails (activate_volumes in PVE/Storage.pm, and activate_volume of the plugins)."""
 
 from __future__ import annotations
 
+from .. import paths
 from ..errors import Failure
+from ..section import Section
 from ..text import truth
 from . import config, features, records, volumes
 
 
 class Lost(Failure):
     """The volume does not exist."""
+
+
+def enabled(storage: str, node: str = "") -> Section:
+    section, node = config.get(config.read(), storage), node or paths.node_name()
+    if truth(section.get("disable")):
+        raise Failure(f"storage '{storage}' is disabled")
+    if not config.on_node(section, node):
+        raise Failure(f"storage '{storage}' is not available on node '{node}'")
+    return section
 
 
 def require(volid: str, of: str = "qemu") -> None:
