@@ -120,8 +120,13 @@ class Migration:
 
     @cached_property
     def obstacles(self) -> list[Obstacle]:
-        ignored = (*_LEFT_TO_PROXMOX, "maintenance") if self.returns else _LEFT_TO_PROXMOX
-        return list_obstacles(self.view, self._needs, self.target, ignored)
+        if not self.returns:
+            return list_obstacles(self.view, self._needs, self.target, _LEFT_TO_PROXMOX)
+        obstacles = []
+        for obstacle in list_obstacles(self.view, self._needs, self.target, (*_LEFT_TO_PROXMOX, "maintenance")):
+            # the guest has run there, so its bridge may be in an included file, which the API does not list
+            obstacles.append(replace(obstacle, is_certain=obstacle.is_certain and obstacle.kind != "bridge"))
+        return obstacles
 
     def take_space(self) -> None:
         if not list_refusals(self.findings):

@@ -281,6 +281,15 @@ def test_drain_foresees_the_second_choice_of_ha(rack, situation, is_refused):
     assert words in (result["msg"] if is_refused else " ".join(result["warnings"]))
 
 
+def test_guest_returns_to_a_node_whose_bridge_the_api_does_not_list(rack):
+    rack.add_vm(101, "web", "nas")
+    rack.set_bridges("pve3")
+    assert not rack.drain()["failed"] and rack.node_of(101) != "pve3"
+    result = rack.drain(state="absent")
+    assert (result["failed"], rack.node_of(101)) == (False, "pve3"), result
+    assert "pve3 lacks the bridge vmbr0" in " ".join(result["warnings"])
+
+
 def test_guest_that_exists_is_not_refused_for_its_node(rack):
     rack.add_vm(101, "web", "nas", start=False)
     rack.set_bridges("pve3")
