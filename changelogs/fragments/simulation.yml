@@ -30,3 +30,7 @@ bugfixes:
     ``shutdown.yml`` stops if a node that was off comes back during the run. It succeeded, although that node stayed on with its guests.
   - >-
     The plan warns if a guest is to start on a node that lacks its bridge, mapping, snippet or local volume, as after a move by HA.
+  - >-
+    ``recover.yml`` fails if the node on which it works loses its quorum. It could succeed without having ended the recovery.
+  - >-
+    The stand-in neither starts a guest on a node where its storage is not enabled, nor replicates to such a node.

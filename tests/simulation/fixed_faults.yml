@@ -47,3 +47,11 @@
     - {do: shut_down, faults: [{kind: node returns, counts: writes, at: 4, node: pve3}]}
     - {do: shut_down}
     - {do: start_up}
+
+- name: A recovery does not succeed on a node that is cut off meanwhile
+  events:
+    - {do: node_dies, node: pve2, seconds: 600}
+    - {do: recover, nodes: pve2, options: {}}
+    - {do: node_returns, node: pve2}
+    - {do: recover, nodes: pve2, options: {}, faults: [{kind: node is cut off, counts: calls, at: 13, node: pve1}]}
+    - {do: follow_advice}

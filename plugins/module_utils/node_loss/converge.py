@@ -29,6 +29,8 @@ from .outage import Outage, Request
 from .rescue import MOVE, RESTORE
 from .run import Recovery
 
+# corosync forms a new membership after the removal of a node
+_QUORUM_SECONDS = 30
 _NAMES: dict[str, Any] = {"type": "list", "elements": "str", "default": []}
 ARGUMENTS: dict[str, Any] = {
     "nodes": {"type": "list", "elements": "str", "required": True},
@@ -106,6 +108,9 @@ def converge(module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | Non
         finally:
             judge(module, ledger.findings)
         result = _describe(recovery, ledger)
+        if not (module.check_mode or await_quorum(machine, _QUORUM_SECONDS).quorate):
+            # it has then taken the other nodes for offline, and may have found nothing to do
+            ledger.unfinished.append(f"{machine.hostname} has lost its quorum during the run")
         result["unnamed"] = [node for node in outage.list_absent_nodes() if node not in ledger.state.rejoining]
         unfinished = recovery.list_unfinished()
         if unfinished and not (module.check_mode or request.is_rejoining):

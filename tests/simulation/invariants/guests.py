@@ -52,9 +52,14 @@ def guests_fit_their_nodes(story, run):
                 yield f"puts a guest on a node without {kind}: {vmid} on {guest.node} lacks {name}"
 
 
+def _has_moved(run, vmid):
+    old, new = run.before.guests.get(vmid), run.after.guests.get(vmid)
+    return bool(old and new and old.node != new.node)
+
+
 @invariant
 def storages_are_not_overfilled(story, run):
-    """A full thin pool stops all its guests. The replicas of the guests that a run leaves alone are the scheduler's work."""
+    """A full thin pool stops all its guests. Replicas of guests that a run moves or leaves alone are the scheduler's work."""
     vmids = {
         name.partition("-")[0] for word, name in run.after.list_changes(run.before) if word in ("guest", "replication")
     }
@@ -62,7 +67,8 @@ def storages_are_not_overfilled(story, run):
     for node in story.world.members:
         for storage in sorted(set(story.storages) - set(SHARED)):
             old = run.before.measure(node, storage)
-            new = old + run.after.measure(node, storage, vmids) - run.before.measure(node, storage, vmids)
+            own = {vmid for vmid in vmids if not _has_moved(run, vmid) or run.after.guests[vmid].node == node}
+            new = old + run.after.measure(node, storage, own) - run.before.measure(node, storage, own)
             if new > story.world.capacity(node, storage) >= old and storage not in " ".join(warnings):
                 yield f"overfills a storage: {storage} on {node}"
 
