@@ -1,6 +1,7 @@
 """Draws stories until the time is over, and reports what has happened in them."""
 
 import collections
+import gc
 import json
 import re
 import time
@@ -147,4 +148,7 @@ def replay(options):
 
 def main(options):
     wiring.connect(options.scratch)
+    # or a fifth of the time goes into searching the same objects for garbage
+    gc.freeze()
+    gc.set_threshold(100_000, 20, 100)
     return int((replay if options.replay else compare if options.compare else search)(options))
