@@ -5,6 +5,7 @@ import re
 import shlex
 import socket
 from dataclasses import replace
+from pathlib import Path
 from subprocess import CompletedProcess
 
 from pvestandin import maintenance, paths
@@ -65,6 +66,10 @@ def _answer(world, node, words):
             return "running"
         case ["systemd-run", *_, "poweroff"]:
             return world.shut_down(node)
+        case ["sh", "-ec", 'cat "$1"', "sh", path, _length]:
+            if not Path(path).exists():
+                raise errors.CliError(words, 1, "", f"cat: {path}: No such file or directory")
+            return Path(path).read_text()
         case ["ip", *_]:
             return "[]"
         case [program, *_] if program in (*_SILENT, "systemctl"):
