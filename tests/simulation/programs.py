@@ -4,9 +4,8 @@ import ipaddress
 import re
 import shlex
 import socket
+import subprocess
 from dataclasses import replace
-from pathlib import Path
-from subprocess import CompletedProcess
 
 from pvestandin import maintenance, paths
 from pvestandin.storage import datasets, records
@@ -17,7 +16,7 @@ errors, commands = load("module_utils.core.errors"), load("module_utils.node.com
 _SILENT = ("ssh-keyscan", "dpkg-query", "corosync-cmapctl", "pct")
 
 
-def run(wiring, command, given):
+def run(wiring, command, given, text):
     world, words, node = wiring.world, command.argv(given), paths.node_name()
     if words[0] == "ssh":
         target = next(name for name in world.nodes if words[-2] in (name, world.address(name)))
@@ -25,11 +24,25 @@ def run(wiring, command, given):
             raise errors.CliError(words, 255, "", "No route to host")
         node, words = target, shlex.split(words[-1])
     is_write = words[0] in ("ha-manager", "pvecm", "systemd-run") or (words[0] == "zfs" and words[1] != "list")
+    is_write |= bool(text)
     wiring.faults.before(paths.node_name(), is_call=False, is_write=is_write)
     if is_write:
         wiring.writes.append(" ".join(words))
     with world.on(node):
-        return commands.Output(words, 0, _answer(world, node, words) or "")
+        answer = _run_script(world, node, words, text) if words[0] == "sh" else _answer(world, node, words)
+        return commands.Output(words, 0, answer or "")
+
+
+def _run_script(world, node, words, text):
+    """The scripts that read and replace a file run for real. Their first argument is its path."""
+    if not words[4].startswith(f"{world.base}/"):
+        raise NotImplementedError(f"This file is not in the world: {words[4]}")
+    if text and not world.is_writable(node):
+        raise errors.CliError(words, 1, "", "Permission denied")
+    done = subprocess.run(words, input=text or "", capture_output=True, text=True, check=False)
+    if done.returncode:
+        raise errors.CliError(words, done.returncode, done.stdout, done.stderr)
+    return done.stdout
 
 
 def _answer(world, node, words):
@@ -66,10 +79,6 @@ def _answer(world, node, words):
             return "running"
         case ["systemd-run", *_, "poweroff"]:
             return world.shut_down(node)
-        case ["sh", "-ec", 'cat "$1"', "sh", path, _length]:
-            if not Path(path).exists():
-                raise errors.CliError(words, 1, "", f"cat: {path}: No such file or directory")
-            return Path(path).read_text()
         case ["ip", *_]:
             return "[]"
         case [program, *_] if program in (*_SILENT, "systemctl"):
@@ -83,10 +92,10 @@ def run_for_standin(wiring, words, run, **options):
     match words:
         case ["systemctl", "show", service, *_]:
             state = "inactive" if service in node.stopped_services else "active"
-            return CompletedProcess(words, 0, f"Description={service}\nActiveState={state}\n", "")
+            return subprocess.CompletedProcess(words, 0, f"Description={service}\nActiveState={state}\n", "")
         case ["systemctl", "start" | "stop" as verb, service]:
             wiring.world.switch_service(node.name, service, verb)
-            return CompletedProcess(words, 0, "", "")
+            return subprocess.CompletedProcess(words, 0, "", "")
     return run(words, **options)
 
 

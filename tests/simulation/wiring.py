@@ -204,7 +204,9 @@ def _wire_machine():
     machine.__init__ = lambda self, root=None, cli=None: create(self, root or paths.at("/"), cli)
     machine.read_bytes, machine.lstat = read_with_guest_list, lstat_with_quorum
     machine.has_corosync = lambda self: WIRING.world.nodes[self.hostname].state != "new"
-    commands.Cli.run = lambda _self, command, timeout=None, secret=None, **given: programs.run(WIRING, command, given)
+    commands.Cli.run = lambda _self, command, timeout=None, secret=None, **given: programs.run(
+        WIRING, command, given, secret
+    )
     commands.Cli.start = _refuse_network
     calls = load("module_utils.core.timed_calls")
     calls.TimedCalls.call = lambda _self, function, path: function(path)
