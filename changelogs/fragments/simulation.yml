@@ -34,3 +34,5 @@ bugfixes:
     ``recover.yml`` fails if the node on which it works loses its quorum. It could succeed without having ended the recovery.
   - >-
     The stand-in neither starts a guest on a node where its storage is not enabled, nor replicates to such a node.
+  - >-
+    After a failed run, ``recover.yml`` no longer keeps failing on an HA guest that stays down in the state ``error``.

@@ -90,5 +90,7 @@ def take(api: Api, sid: str) -> None:
 
 
 def give_back(api: Api, sid: str, state: str) -> None:
-    if sid in ClusterView(api).ha_resources:
+    """A guest that a failed run has not taken yet may have reached the state error since."""
+    if sid in ClusterView(api).ha_resources and not change(api, f"{HA_RESOURCES}/{sid}", {"state": state}):
+        take(api, sid)
         api.put(f"{HA_RESOURCES}/{sid}", state=state)

@@ -4,6 +4,7 @@
 
 """A recovery ends despite stale signs of life, and fails only for what a later run may still achieve."""
 
+import json
 from types import SimpleNamespace
 
 import pytest
@@ -13,6 +14,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Consumer
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.sources import node as node_sources
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import signs_of_life
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import holds
@@ -196,6 +198,20 @@ def test_original_volume_beats_a_backup_that_is_newer_than_the_last_replication(
     site.set_offline()
     (guest,) = site.recover()["guests"]
     assert (guest["source"], site.node_of(110), site.runs(110)) == ("disk", "pve3", True)
+
+
+def test_guest_that_stays_down_in_the_ha_state_error_is_given_back(site):
+    """A run has noted its HA state, and has failed before it took the guest from HA."""
+    site.add_vm(110, "shop", "tank")
+    manage(site, 110, "pve3:2,pve1:1", strict=1)
+    fail_over(site)
+    site.rounds(12)
+    assert json.loads(site.read("ha/manager_status"))["service_status"]["vm:110"]["state"] == "error"
+    record = {"format": 1, "rejoining": {"pve3": False}, "guests": {"110": {"origin": "pve3", "ha_state": "started"}}}
+    site.write(losses.PATH.removeprefix("/etc/pve/"), json.dumps(record))
+    result = site.recover()
+    assert not result["failed"], result["msg"]
+    assert site.record().guests["110"].ha_state == "" and "state started" in site.read("ha/resources.cfg")
 
 
 def test_volume_that_a_guest_has_left_behind_is_not_called_a_replica(site):
