@@ -36,3 +36,5 @@ bugfixes:
     The stand-in neither starts a guest on a node where its storage is not enabled, nor replicates to such a node.
   - >-
     After a failed run, ``recover.yml`` no longer keeps failing on an HA guest that stays down in the state ``error``.
+  - >-
+    The end of a maintenance warns if the returning guests may not fit on the node's storages together.

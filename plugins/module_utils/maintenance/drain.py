@@ -167,8 +167,9 @@ class Return:
         self.ha = self._closed or (ha and bool(self._view.ha_resources))
         self.away = self._manager.away(self._view.ha_status) if self.ha else []
         self.steps, self.findings = self._guests.returning()
-        for migration in self._guests.list_away(self.away):
-            self.findings += migration.holds
+        managed = [guest for guest in self._view.guests.values() if guest.sid in self.away]
+        for migration in self._guests.plan_returns(self._view, managed):
+            self.findings += [*migration.holds, *migration.claim_space()]
         self.changed = self._closed or bool(self.steps)
         self.active = self.changed or bool(self.away)
 

@@ -142,6 +142,7 @@ class Guests:
         steps, findings = [GuestChange(guest, "start") for guest in self.tagged() if guest.node == self.node], []
         for migration in self.plan_returns(self.view, self.tagged()):
             findings += migration.findings
+            migration.take_space()
             if not list_refusals(migration.findings):
                 steps.append(GuestChange(migration.guest, "migrate", self.node, migration.move))
         return sorted(steps, key=lambda step: int(step.guest.vmid)), findings

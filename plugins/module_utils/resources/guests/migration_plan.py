@@ -132,6 +132,12 @@ class Migration:
         if not list_refusals(self.findings):
             take_space(self.view, self._needs, self.target)
 
+    def claim_space(self) -> list[Finding]:
+        """For a move that the HA manager makes in any case. Return the warnings if the guest may not fit."""
+        lacks = [obstacle for obstacle in self.obstacles if obstacle.kind == "space"]
+        take_space(self.view, self._needs, self.target)
+        return about(self.guest, map(self._describe, lacks))
+
     @cached_property
     def _preconditions(self) -> Mapping[str, Any]:
         return self.view.read_preconditions(self.guest, self.target)

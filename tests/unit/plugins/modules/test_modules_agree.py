@@ -246,6 +246,22 @@ def test_disks_without_a_replica_count_over_the_whole_run(rack, module):
     assert "guests[102]" in warning and "needs up to 2 GiB on the storage tank of pve1" in warning
 
 
+@pytest.mark.parametrize("has_ha", [False, True])
+def test_guests_that_return_after_a_maintenance_count_together(rack, has_ha):
+    for vmid in (101, 102):
+        rack.add_vm(vmid, f"vm{vmid}", "tank:8", "tank:2,replicate=0")
+        rack.replicate(f"{vmid}-0", "pve1")
+    if has_ha:
+        rack.write("ha/resources.cfg", "vm: 101\n\nvm: 102\n")
+        rack.write("ha/rules.cfg", "node-affinity: near\n\tresources vm:101,vm:102\n\tnodes pve3,pve1\n\tstrict 1\n")
+        rack.start_ha()
+        rack.rounds(3)
+    assert not rack.drain()["failed"]
+    leave_space(rack, "pve3", 3 * GIB)
+    (warning,) = (text for text in rack.drain(state="absent", check=True)["warnings"] if "on the storage" in text)
+    assert "needs up to 2 GiB on the storage tank of pve3" in warning
+
+
 def test_drain_warns_of_a_replica_on_a_full_storage(rack):
     rack.add_vm(101, "web", "tank")
     rack.replicate("101-0", "pve1")
