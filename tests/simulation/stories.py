@@ -217,7 +217,8 @@ class Story:
             self._unfinished[run.playbook] = run.extra
         for node in run.lost_nodes:
             leaves_guests = run.is_selective or advice.list_doubtful_guests(outcome.readable)
-            is_complete = "node returns" not in outcome.struck and not leaves_guests
+            waits = f"pve_recover_node={node} --check' afterwards" in outcome.readable
+            is_complete = "node returns" not in outcome.struck and not (leaves_guests or waits)
             if node in self.world.online and outcome.code == 0 and is_complete:
                 self._recovered.discard(node)
             elif outcome.writes:

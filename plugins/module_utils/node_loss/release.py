@@ -129,7 +129,9 @@ class Release:
     def _warn_of_other_recovery(self, node: str, vmid: str) -> None:
         """A guest of this node may have gone to another one, which was then lost, too."""
         guest = self._outage.guests.get(vmid)
-        if guest and guest.node in self._state.rejoining and guest.node not in self._outage.request.nodes:
+        if guest is None or guest.node in self._outage.request.nodes:
+            return
+        if guest.node in self._state.rejoining or not self._view.is_online(guest.node):
             problem = f"the recovery of {node} cannot end before that of {guest.node}, which has {guest.title}"
             self._ledger.warn(problem, f"{advice(node)} afterwards")
 

@@ -214,6 +214,18 @@ def test_guest_that_stays_down_in_the_ha_state_error_is_given_back(site):
     assert site.record().guests["110"].ha_state == "" and "state started" in site.read("ha/resources.cfg")
 
 
+def test_recovery_says_that_it_waits_for_the_offline_node_of_a_guest(site):
+    site.add_vm(102, "files", "tank")
+    site.replicate("102-0", "pve2")
+    site.kill("pve3")
+    site.recover()
+    site.set_offline()
+    site.kill("pve2")
+    assert "the recovery of pve3 cannot end before that of pve2, which has VM 102" in " ".join(
+        site.recover()["warnings"]
+    )
+
+
 def test_volume_that_a_guest_has_left_behind_is_not_called_a_replica(site):
     site.add_vm(102, "files", "tank")
     site.replicate("102-0", "pve2")
