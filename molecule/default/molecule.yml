@@ -1,5 +1,5 @@
 ---
-# Turns three bare Debian 13 machines into a Proxmox VE 9 cluster.
+# Turns three bare Debian 13 machines into a Proxmox VE 9 cluster, upgrades one node, and recovers from its loss.
 driver:
   name: default
   options:

@@ -35,3 +35,14 @@
         - lookup('ansible.builtin.env', 'RACK_RELEASE') == 'trixie'
         # The fakes use ansible.module_utils.testing
         - ansible_version.full is version('2.19', '>=')
+
+    - name: Upgrade a node, and then recover from its loss
+      ansible.builtin.command:
+        argv: [python3, -m, pytest, -q, --durations=5, tests/infra/test_upgrade.py, tests/infra/test_recover.py]
+        chdir: "{{ root }}"
+      changed_when: false
+      register: last_tests
+
+    - name: Show these results and times
+      ansible.builtin.debug:
+        var: last_tests.stdout_lines

@@ -30,6 +30,21 @@ class Guarded(Site):
     def ceph(self, *commands: str) -> list[Any]:
         return list(json.loads(self.run("pve1", ["python3", "-c", ASK_CEPH, *commands])))
 
+    def guests(self) -> dict[int, tuple[str, str, str]]:
+        """Node, state and tags."""
+        rows = json.loads(self.shell("pve1", "pvesh get /cluster/resources --type vm --output-format json"))
+        return {int(row["vmid"]): (row["node"], row["status"], row.get("tags", "")) for row in rows}
+
+    def start_vm_on_ceph(self, node: str, vmid: int) -> None:
+        """Like pvestatd, the stand-in tells of a start some seconds later."""
+
+        def is_reported() -> bool:
+            status = json.loads(self.shell("pve1", f"cat /etc/pve/nodes/{node}/lrm_status"))
+            return str(vmid) in status["standin-report"]["guests"]
+
+        self.shell(node, f"qm create {vmid} --name shared{vmid} --memory 64 --scsi0 vms:0.01; qm start {vmid}")
+        until(is_reported, f"the report of {node}")
+
     def until_healthy(self) -> None:
         def healthy() -> bool:
             (status,) = self.ceph("status")

@@ -6,9 +6,7 @@ import json
 import os
 
 import pytest
-from guarded import Guarded, until
-from pve_rehearsal.rack.rack import Rack
-from run import ROOT
+from guarded import until
 
 pytestmark = pytest.mark.skipif(os.environ["RACK_RELEASE"] != "trixie", reason="guards run in the scenario default")
 
@@ -25,39 +23,10 @@ READ = WITH_POOL % ("pool.read(str(number)) == bytes([number]) * 4096", OBJECTS)
 REBOOT = {"state": "entered", "step": "reboot", "patience": 1}
 
 
-@pytest.fixture(scope="module")
-def site():
-    with pytest.MonkeyPatch.context() as patch:
-        # which Molecule changes
-        patch.setenv("ANSIBLE_CONFIG", str(ROOT / "ansible.cfg"))
-        patch.setenv("ANSIBLE_FORCE_COLOR", "0")
-        found = Guarded(Rack.find())
-        yield found
-        found.until_healthy()
-
-
-@pytest.fixture(scope="class")
-def ledger(site):
-    """A VM that has changed since its backup."""
-    site.shell("pve1", "qm create 199 --name ledger --scsi0 guests:0.01; vzdump 199 --storage backup")
-    site.shell("pve1", "qm set 199 --description newer")
+@pytest.fixture(scope="module", autouse=True)
+def healthy_afterwards(site):
     yield
-    site.shell("pve1", "rm -f /srv/backup/dump/*-199-*; qm destroy 199")
-
-
-@pytest.mark.usefixtures("ledger")
-class TestGuests:
-    def test_removal_needs_the_name_of_the_guest(self, site):
-        site.refuses("pve1", "vm", ["199 ledger"], config=[{"vmid": 199}], state="deleted", allow_remove=["199"])
-
-    def test_restore_keeps_an_existing_guest(self, site):
-        with site.unchanged("pve1"):
-            result = site.module("pve1", "guest_restore", guests=[{"vmid": 199}], backup_storage="backup")
-        assert (result["changed"], result["kept"]) == (False, [{"vmid": 199, "name": "ledger", "node": "pve1"}])
-
-    def test_restore_over_another_guest(self, site):
-        guests = [{"vmid": 199, "new_vmid": 130}]
-        site.refuses("pve1", "guest_restore", ["130 build"], guests=guests, backup_storage="backup")
+    site.until_healthy()
 
 
 class TestDisks:
@@ -198,9 +167,6 @@ class TestCluster:
     def test_node_of_another_cluster(self, site):
         result = site.refuses("pve1", "cluster", [], name="other")
         assert (result["found"], result["wanted"]) == ("rack", "other")
-
-    def test_shutdown_needs_the_name_of_the_cluster(self, site):
-        site.refuses("pve1", "cluster_power", ["pve_power_confirm"], state="stopped", confirm="other", patience=5)
 
     def test_power_off_needs_a_stopped_cluster(self, site):
         site.refuses("pve3", "node_power", ["pve3", "shutdown.yml"], state="off")

@@ -1,17 +1,15 @@
-"""The user's own tasks run at their places, and an approved plan covers them."""
+"""The user's own tasks in single phases. test_plan.py has them in a whole run, with an approved plan."""
 
 from __future__ import annotations
 
 import json
 import os
-from pathlib import Path
 
+import logging_hooks
 import pytest
 from ansible_collections.baremetal.proxmox.tests.infra.run import ROOT, ansible, raw
 
 pytestmark = pytest.mark.skipif(os.environ["RACK_RELEASE"] != "trixie", reason="hooks run in the scenario default")
-
-PLACES = [("after", "host"), ("before", "backup_server"), ("before", "access"), ("after", "guest_system")]
 
 
 @pytest.fixture
@@ -20,15 +18,8 @@ def log(tmp_path):
 
 
 @pytest.fixture
-def hooks(tmp_path, log):
-    found = []
-    for moment, phase in PLACES:
-        line = {"path": str(log), "line": f"{moment} {phase} {{{{ inventory_hostname }}}}", "create": True}
-        task = {"ansible.builtin.lineinfile": line, "delegate_to": "localhost", "become": False, "throttle": 1}
-        file = tmp_path / f"{moment}-{phase}.yml"
-        file.write_text(json.dumps([task]))
-        found.append({moment: phase, "tasks": str(file)})
-    return found
+def hooks(log):
+    return logging_hooks.write(log)
 
 
 def play(name, hooks, *more, **variables):
@@ -36,39 +27,10 @@ def play(name, hooks, *more, **variables):
     return ansible("ansible-playbook", f"playbooks/{name}.yml", "-e", given, *more)
 
 
-def ran(log):
-    """Places in the order of the run, each with its hosts."""
-    found = {}
-    for line in log.read_text().splitlines():
-        moment, phase, host = line.split()
-        found.setdefault((moment, phase), set()).add(host)
-    return list(found.items())
-
-
-def test_an_approved_plan_covers_the_hooks(hooks, log, tmp_path):
-    plan = tmp_path / "plan.json"
-    play("plan", hooks, pve_plan_file=plan)
-    planned = {}
-    for line in (one for one in json.loads(plan.read_text()) if one["step"] == "hooks"):
-        planned.setdefault(tuple(line["change"].split()[2:4]), set()).add(line["host"])
-    assert (list(planned), planned["before", "backup_server"]) == (PLACES, {"pbs1"})
-
-    last = Path(hooks[-1]["tasks"])
-    approved = last.read_text()
-    last.write_text(approved + "\n# edited\n")
-    with pytest.raises(AssertionError, match=r"(?s)the approved plan does not have.*guest_system"):
-        play("site", hooks, pve_plan_approved=plan)
-    assert not log.exists()
-
-    last.write_text(approved)
-    play("site", hooks, pve_plan_approved=plan)
-    assert ran(log) == list(planned.items())
-
-
 @pytest.mark.parametrize("how", [("access",), ("site", "--tags", "access")], ids=["playbook", "tag"])
 def test_a_single_phase_runs_only_its_own_hooks(hooks, log, how):
     play(how[0], [*hooks, {"after": "storage", "tasks": hooks[0]["tasks"]}], *how[1:])
-    assert ran(log) == [(("before", "access"), {"pve1", "pve2", "pve3"})]
+    assert logging_hooks.list_runs(log) == [(("before", "access"), {"pve1", "pve2", "pve3"})]
 
 
 def test_approval_is_checked_again_after_another_run(tmp_path):

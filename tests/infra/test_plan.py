@@ -8,6 +8,7 @@ import random
 import re
 from pathlib import Path
 
+import logging_hooks
 import plan_lines
 import pytest
 from ansible_collections.baremetal.proxmox.tests.infra.run import ansible, raw
@@ -52,7 +53,7 @@ SETTINGS = [
     ("install unbound", ["pve1"], "pct exec 120 -- /bin/sh -lc 'dpkg --remove unbound'"),
     ("keepalived.conf", ["pve1"], "pct exec 120 -- /bin/sh -c 'echo >> /etc/keepalived/keepalived.conf'"),
 ]
-# After these, all later steps run
+# After these, all later steps run. They also do after a hook, so the hooks are tested in the same run.
 FOUNDATIONS = [
     ("the network", NODES, r"sed -i 's/^iface \(\S*\) inet manual/auto \1\n&/' /etc/network/interfaces"),
     ("host name", NODES, 'sed -i "/ $(hostname)$/d" /etc/hosts'),
@@ -89,9 +90,14 @@ def play(name: str, **variables) -> str:
     return ansible("ansible-playbook", f"playbooks/{name}.yml", "-e", given, callback=plan_lines.CALLBACK)
 
 
-def plan(file: Path) -> list[tuple[str, str]]:
-    print(play("plan", pve_plan_file=file))
+def plan(file: Path, **variables) -> list[tuple[str, str]]:
+    print(play("plan", pve_plan_file=file, **variables))
     return plan_lines.of_plan(file)
+
+
+def without_hooks(lines: list[tuple[str, str]]) -> list[tuple[str, str]]:
+    """Their lines have paths, at which a run wraps them."""
+    return [(host, what) for host, what in lines if what.split()[0] != "run"]
 
 
 @pytest.mark.parametrize("drift", ROUNDS)
@@ -101,15 +107,21 @@ def test_the_plan_is_what_the_run_does(tmp_path: Path, drift: list) -> None:
         done = rack.exec(choice(hosts), ["sh", "-ec", command], capture_output=True, text=True)
         assert done.returncode == 0, (command, done.stdout, done.stderr)
     before, file, short = state(), tmp_path / "plan.json", tmp_path / "short.json"
-    planned = plan(file)
+    log = tmp_path / "hooks.log"
+    hooks = {"pve_task_hooks": logging_hooks.write(log)} if drift is FOUNDATIONS else {}
+    planned = plan(file, **hooks)
     assert [text for text, _hosts, _command in drift if not any(text in what for _host, what in planned)] == []
     if drift is SETTINGS:
         short.write_text(json.dumps([one for one in json.loads(file.read_text()) if "alice" not in one["change"]]))
         with pytest.raises(AssertionError, match=r"(?s)pve_plan_approved.*alice@pve"):
             play("site", pve_plan_approved=short)
-    assert state() == before
+    assert state() == before and not log.exists()
 
-    output = play("site", pve_plan_approved=file)
+    output = play("site", pve_plan_approved=file, **hooks)
     print(output)
-    assert plan_lines.of_run(output) == plan_lines.as_shown(planned)
+    assert without_hooks(plan_lines.of_run(output)) == without_hooks(plan_lines.as_shown(planned))
+    if hooks:
+        places = logging_hooks.list_planned(file)
+        assert (list(dict(places)), dict(places)["before", "backup_server"]) == (logging_hooks.PLACES, {"pbs1"})
+        assert logging_hooks.list_runs(log) == places
     assert plan(file) == []

@@ -6,9 +6,6 @@ import os
 
 import pytest
 from ansible_collections.baremetal.proxmox.tests.acceptance.watch_under_test import watched
-from guarded import Guarded
-from pve_rehearsal.rack.rack import Rack
-from run import ROOT
 
 pytestmark = pytest.mark.skipif(os.environ["RACK_RELEASE"] != "trixie", reason="the watch runs in the scenario default")
 
@@ -16,15 +13,9 @@ SCHEDULER, PROXY = "pvescheduler", "proxmox-backup-proxy"
 
 
 @pytest.fixture(scope="module")
-def watch(tmp_path_factory):
-    with pytest.MonkeyPatch.context() as patch:
-        # which Molecule changes
-        patch.setenv("ANSIBLE_CONFIG", str(ROOT / "ansible.cfg"))
-        patch.setenv("ANSIBLE_FORCE_COLOR", "0")
-        site = Guarded(Rack.find())
-        site.until_healthy()
-        with watched(site, tmp_path_factory.mktemp("watch"), interval=8) as found:
-            yield found
+def watch(site, tmp_path_factory):
+    with watched(site, tmp_path_factory.mktemp("watch"), interval=8) as found:
+        yield found
 
 
 def test_healthy_rack_sends_only_its_heartbeat(watch):
