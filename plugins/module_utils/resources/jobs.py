@@ -282,7 +282,17 @@ class ReplicationJob(Resource):
         return [{**job.settings, "target": view.predict_target(job)} for job in view.jobs if not job.leaving]
 
     def postponed(self, api: Any, items: Sequence[Wanted]) -> Mapping[str, str]:
-        return recovery_holds.settings(self, api, items)
+        """A job that the recovery has not paused, because it is new or was disabled, would overwrite the same volumes."""
+        view, held = ClusterView(api), recovery_holds.settings(self, api, items)
+        for item in items:
+            affected = view.losses.guests.get(guest_of(item.key))
+            if item.key in held or not (affected and affected.outdated):
+                continue
+            targets = {job.id: view.predict_target(job) for job in view.jobs}
+            target = targets.get(item.key) or _choose_new_target(api, item.key, str(item.values.get("target")))
+            if target in affected.outdated:
+                held[item.key] = recovery_holds.describe_hold(target)
+        return held
 
     def ignored(self, api: Any, items: Sequence[Wanted]) -> Iterable[Finding]:
         """A new target in the inventory looks the same as a guest that has moved to its target, and on to a third node."""

@@ -22,7 +22,11 @@ def settings(resource: Resource, api: Api, items: Sequence[Wanted]) -> dict[str,
     """The jobs and HA settings that keep the newer data on a lost node from being overwritten."""
     held = ClusterView(api).losses.list_held_paths() if items else {}
     nodes = {item.key: held.get(resource.address(item.key)) for item in items if held}
-    return {key: f"the recovery of {node} holds it. {advice(node)}" for key, node in nodes.items() if node}
+    return {key: describe_hold(node) for key, node in nodes.items() if node}
+
+
+def describe_hold(node: str) -> str:
+    return f"the recovery of {node} holds it. {advice(node)}"
 
 
 def guests(api: Api, items: Sequence[Wanted]) -> dict[str, str]:

@@ -85,6 +85,24 @@ def test_a_strict_rule_is_respected(site):
     assert "rule r101 allows no other node" in site.recover()["guests"][0]["text"]
 
 
+@pytest.mark.parametrize("exists", [False, True], ids=["new", "disabled"])
+def test_no_job_begins_to_replicate_to_the_kept_volumes(site, exists):
+    site.add_vm(102, "files", "tank")
+    site.back_up(102)
+    site.kill("pve3")
+    site.recover()
+    site.set_offline()
+    if exists:
+        site.write("replication.cfg", f"local: 102-0\n\ttarget pve3\n\tdisable\n\tsource {site.node_of(102)}\n")
+    job = {"id": "102-0", "type": "local", "target": "pve3", "disable": False}
+    assert "the recovery of pve3 holds it" in site.module(ReplicationJob, config=[job])["warnings"][0]
+    assert site.writes == []
+    ((kept,),) = site.recover()["kept"].values()
+    site.task("DELETE", f"/nodes/pve3/storage/tank/content/{kept}")
+    result = site.module(ReplicationJob, config=[job])
+    assert result.get("changed"), result
+
+
 def test_newer_data_outlasts_the_return_of_its_node(site):
     with_failed_over_guest(site)
     site.recover()
