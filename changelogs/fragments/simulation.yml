@@ -37,7 +37,8 @@ bugfixes:
   - >-
     After a failed run, ``recover.yml`` no longer keeps failing on an HA guest that stays down in the state ``error``.
   - >-
-    The end of a maintenance warns if the returning guests may not fit on the node's storages together.
+    The end of a maintenance warns if the returning guests may not fit on the node's storages together, or if the node lacks
+    something that an HA guest needs.
   - >-
     A replication job that is new, or that was disabled, no longer overwrites the volumes that an unfinished recovery keeps on its
     target. It is postponed until ``recover.yml`` has set them aside.

@@ -169,7 +169,7 @@ class Return:
         self.steps, self.findings = self._guests.returning()
         managed = [guest for guest in self._view.guests.values() if guest.sid in self.away]
         for migration in self._guests.plan_returns(self._view, managed):
-            self.findings += [*migration.holds, *migration.claim_space()]
+            self.findings += [*migration.holds, *migration.foresee()]
         self.changed = self._closed or bool(self.steps)
         self.active = self.changed or bool(self.away)
 

@@ -132,9 +132,9 @@ class Migration:
         if not list_refusals(self.findings):
             take_space(self.view, self._needs, self.target)
 
-    def claim_space(self) -> list[Finding]:
-        """For a move that the HA manager makes in any case. Return the warnings if the guest may not fit."""
-        lacks = [obstacle for obstacle in self.obstacles if obstacle.kind == "space"]
+    def foresee(self) -> list[Finding]:
+        """For a move that the HA manager makes in any case. Count its space, and return warnings about what the node lacks."""
+        lacks = [replace(obstacle, is_certain=False) for obstacle in self.obstacles if obstacle.kind != "newer data"]
         take_space(self.view, self._needs, self.target)
         return about(self.guest, map(self._describe, lacks))
 

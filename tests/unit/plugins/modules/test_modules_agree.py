@@ -297,6 +297,17 @@ def test_drain_foresees_the_second_choice_of_ha(rack, situation, is_refused):
     assert words in (result["msg"] if is_refused else " ".join(result["warnings"]))
 
 
+def test_end_of_a_maintenance_names_what_the_node_lacks_for_a_guest_of_ha(rack):
+    rack.add_vm(101, "web", "nas")
+    rack.write("ha/resources.cfg", "vm: 101\n")
+    rack.start_ha()
+    rack.rounds(3)
+    assert not rack.drain()["failed"]
+    rack.set_bridges("pve3")
+    result = rack.drain(state="absent", check=True)
+    assert not result["failed"] and "pve3 lacks the bridge vmbr0" in " ".join(result["warnings"])
+
+
 def test_guest_returns_to_a_node_whose_bridge_the_api_does_not_list(rack):
     rack.add_vm(101, "web", "nas")
     rack.set_bridges("pve3")
