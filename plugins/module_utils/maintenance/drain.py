@@ -169,7 +169,9 @@ class Return:
         self.steps, self.findings = self._guests.returning()
         managed = [guest for guest in self._view.guests.values() if guest.sid in self.away]
         for migration in self._guests.plan_returns(self._view, managed):
-            self.findings += [*migration.holds, *migration.foresee()]
+            self.findings += migration.holds
+            if self._view.is_online(migration.guest.node):
+                self.findings += migration.foresee()
         self.changed = self._closed or bool(self.steps)
         self.active = self.changed or bool(self.away)
 
