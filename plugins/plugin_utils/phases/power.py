@@ -20,7 +20,7 @@ SHUTDOWN = Phase("shutdown", run_by="playbooks/shutdown.yml")
 STARTUP = Phase("startup", run_by="playbooks/startup.yml")
 _FOUND, _POWER = "__pve_power_found", "__pve_power_bmc"
 _STOPPED, _STARTED = "__pve_power_stopped", "__pve_power_started"
-_STILL, _BACK = "__pve_power_still", "__pve_power_back"
+_STILL = "__pve_power_still"
 
 
 def _nodes(host: Host) -> list[Host]:
@@ -200,7 +200,7 @@ def absent(host: Host) -> Work:
 
 @SHUTDOWN.step(reads=True)
 def returned(host: Host) -> Work:
-    if host.result(_BACK).get("up"):
+    if host.answer("shutdown.absent").get("up"):
         yield Problem(
             f"{host.name} was off when this run began, but is on now, and may have started its guests."
             " Run shutdown.yml again, without it in pve_power_offline."

@@ -1,7 +1,7 @@
 ---
 - name: Ask the nodes that were off again
   baremetal.proxmox.step: {name: shutdown.absent}
-  register: __pve_power_back
+  register: __pve_shutdown_absent
 
 - name: Stop if a node has come back
   baremetal.proxmox.step: {name: shutdown.returned}

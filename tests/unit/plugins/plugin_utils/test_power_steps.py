@@ -76,8 +76,8 @@ def test_bad_requests():
 
 def test_a_node_that_comes_back_stops_the_shutdown():
     assert [host for host in HOSTS if task(run(host, off=["pve3", "pbs1"]), "shutdown.absent").calls] == ["pve3"]
-    assert task(run("pve3", off=["pve3"], __pve_power_back={"up": False}), "shutdown.returned").problems == []
-    [problem] = task(run("pve3", off=["pve3"], __pve_power_back={"up": True}), "shutdown.returned").problems
+    assert task(run("pve3", off=["pve3"], __pve_shutdown_absent={"up": False}), "shutdown.returned").problems == []
+    [problem] = task(run("pve3", off=["pve3"], __pve_shutdown_absent={"up": True}), "shutdown.returned").problems
     assert problem.startswith("pve3 was off when this run began, but is on now")
 
 

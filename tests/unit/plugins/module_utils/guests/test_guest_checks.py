@@ -27,6 +27,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
     passwords,
     removal,
     settings,
+    start,
     storage_names,
     stray_volumes,
     unused_options,
@@ -263,7 +264,7 @@ CASES = [
         update({}, ON_TANK, omitted={"scsi1": "garbage"}),
     ),
     (
-        settings.check_start,
+        start.check_start,
         [],
         update({}, {"running": True}, node="pve2"),
         "in maintenance",
