@@ -1,5 +1,5 @@
 ---
-- name: Ask the nodes that were off again
+- name: Check whether the offline nodes are still off
   baremetal.proxmox.step: {name: shutdown.absent}
   register: __pve_shutdown_absent
 
