@@ -30,7 +30,7 @@ options:
       - A module without C(config) is skipped if its C(state) needs one, so that a variable may be undefined.
       - C(ha) takes C(guests), C(placement) and C(state), as in the variables of the role C(pve_ha). They become HA groups on
         Proxmox VE 8, and HA rules on Proxmox VE 9. With C(missing=skip), guests that do not exist are left out with a warning,
-        and so are the rules that name them.
+        and so are the rules that name them. C(stopped), added in 0.7.0, lists the HA resources whose default state is V(stopped).
       - C(excluded_guests) takes the lists C(tags) and C(pools), as in C(pve_guest_exclude_tags) and C(pve_guest_exclude_pools).
         No state changes or removes these guests, or the unlisted items and members that belong to them. It is an error
         to list such a guest in C(config) or C(keep) of its module. Added in 0.6.0.

@@ -36,6 +36,7 @@ HA = {
     "placement": {"type": "list", "elements": "dict"},
     "state": {"type": "str", "choices": ["merged", "replaced", "overridden"], "default": "merged"},
     "missing": {"type": "str", "choices": ["fail", "skip"], "default": "fail"},
+    "stopped": {"type": "list", "elements": "str"},
 }
 
 

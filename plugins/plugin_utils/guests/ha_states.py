@@ -23,14 +23,11 @@ def _get_enforced_power(guest: Item) -> bool | None:
     return running
 
 
-def complete_states(resources: Iterable[Item], guests: Iterable[Item]) -> list[Item]:
-    """Return the HA resources, with the state V(stopped) where only their guest asks for it. HA would start that guest."""
+def list_stopped(resources: Iterable[Item], guests: Iterable[Item]) -> list[str]:
+    """Return the HA resources without a state whose guest is to be off. HA would start that guest."""
     stopped = {str(guest.get("vmid")) for guest in guests if _get_enforced_power(guest) is False}
-    completed = []
-    for resource in resources:
-        follows_guest = _get_vmid(resource) in stopped and resource.get("state") in (None, "present")
-        completed.append({**resource, "state": "stopped"} if follows_guest else resource)
-    return completed
+    stateless = [resource for resource in resources if resource.get("state") in (None, "present")]
+    return [resource["sid"] for resource in stateless if _get_vmid(resource) in stopped]
 
 
 def list_contradictions(resources: Iterable[Item], guests: Iterable[Item]) -> Iterator[tuple[str, Item]]:

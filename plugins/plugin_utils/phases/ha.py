@@ -61,8 +61,8 @@ def resources(host: Host) -> Work:
     absent = {option: host.values.absent(f"pve_ha_{option}") for option in ("guests", "placement")}
     if policy or wanted(host) or any(absent.values()):
         lists = host.values.pick(guests="pve_ha_guests", placement="pve_ha_placement", state="pve_ha_state")
-        if lists.get("guests"):
-            lists["guests"] = ha_states.complete_states(lists["guests"], guest.declared(host))
+        if lists.get("guests") and (stopped := ha_states.list_stopped(lists["guests"], guest.declared(host))):
+            lists["stopped"] = stopped
         for option in absent.keys() & lists.keys():
             lists[option] = [*lists[option], *absent[option]]
         if members.list_absent(host):

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ...api.client import Client
@@ -25,6 +25,7 @@ class Expansion(NamedTuple):
     def of(cls, given: Mapping[str, Any], client: Client) -> Expansion:
         rules = _existing_rules(client)
         leaving = _in_absent_groups(given, client) if rules is None else set()
+        given = {**given, "guests": _with_stopped_states(given, client)}
         modules = placement.options(given, rules=rules, leaving=leaving)
         return cls(modules, placement.notes(given["placement"] or (), rules or ()))
 
@@ -37,6 +38,15 @@ def _existing_rules(client: Client) -> set[str] | None:
     if not client.installed:
         return set()
     return {str(row["rule"]) for row in client.get(HaRule.path)}
+
+
+def _with_stopped_states(given: Mapping[str, Any], client: Client) -> Sequence[Mapping[str, Any]] | None:
+    """V(stopped) only takes the place of Proxmox's default, so V(merged) keeps a state such as V(ignored)."""
+    guests: Sequence[Mapping[str, Any]] | None = given["guests"]
+    stopped = set(given["stopped"] or ())
+    if stopped and given["state"] == "merged" and client.installed:
+        stopped -= ClusterView(Api(client)).ha_resources.keys()
+    return guests and [{**guest, "state": "stopped"} if guest.get("sid") in stopped else guest for guest in guests]
 
 
 def _in_absent_groups(given: Mapping[str, Any], client: Client) -> set[str]:

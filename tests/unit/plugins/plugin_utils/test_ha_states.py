@@ -30,8 +30,9 @@ def test_steps_ask_for_the_same(variable, running, state, asked):
     resource = {"sid": "vm:100", **({"state": state} if state else {})}
     run = run_with(**{variable: [guest]}, pve_ha_guests=[resource])
     (guests,), (ha,) = task(run, "resources.cluster").calls, task(run, "ha.resources").calls
-    (item,), (managed,) = guests.arguments["config"]["vm"]["config"], ha.arguments["config"]["ha"]["guests"]
-    assert (item.get("running"), managed.get("state")) == asked
+    (item,), lists = guests.arguments["config"]["vm"]["config"], ha.arguments["config"]["ha"]
+    default = "stopped" if "vm:100" in lists.get("stopped", ()) else None
+    assert (item.get("running"), default or lists["guests"][0].get("state")) == asked
 
 
 @pytest.mark.parametrize(("power", "is_warned"), [({"running": True}, True), ({}, False), ({"running": False}, False)])
