@@ -15,7 +15,7 @@ bugfixes:
     ``node_datasets`` no longer destroys or moves a dataset that holds the EFI, TPM or memory state of a VM under a path of the host.
   - >-
     ``upgrade.yml`` gives installed kernel headers the version of their kernel, also if the approved plan does not list them. If a
-    hold, a pin or the repository keeps them back, it stops before the first drain, because DKMS could not build its modules.
+    hold, a pin or the repository keeps them back, and the host has DKMS, it stops before the first drain.
   - >-
     An iSCSI session only counts as a login in the state ``LOGGED_IN``. The login service keeps trying until then. The next
     ``site.yml`` updates its program.

@@ -48,7 +48,7 @@ def with_headers(wanted: Versions, installed: Mapping[str, Package]) -> Versions
 
 
 def check_new_kernels(installed: Mapping[str, Package], changes: PackageChanges, *, refuse: bool) -> Iterator[Finding]:
-    """Yield a finding for each new kernel without headers. It is only an error if a meta package should have brought them."""
+    """Yield a finding for each new kernel without headers. It is an error if DKMS needs them, and a meta package lags."""
     changed = {package["name"] for package in changes.packages}
     present = (installed.keys() | changed) - set(changes.removed)
     is_default_behind = _DEFAULT_KERNEL in changed and _DEFAULT_HEADERS in present - changed
@@ -61,6 +61,7 @@ def check_new_kernels(installed: Mapping[str, Package], changes: PackageChanges,
         if is_default_behind and kernel.partition(found["build"])[0] not in installed:
             meta = _DEFAULT_HEADERS
         if meta in present:
-            yield Finding("", problem, f"Check the holds and pins of {meta}, or install {headers}", warning=not refuse)
+            hint = f"Check the holds and pins of {meta}, or install {headers}"
+            yield Finding("", problem, hint, warning=not (refuse and "dkms" in present))
         elif "dkms" in present:
             yield Finding("", problem, f"Install {meta} first", warning=True)

@@ -450,7 +450,8 @@ def test_unlisted_headers_get_the_version_of_their_kernel(mirror, node, call, he
 )
 def test_kernel_whose_headers_cannot_follow_is_refused(mirror, node, call, headers, new, obstacle):
     publish_kernel(mirror, "6.17.2-1", default="2.0")
-    test, production = node("proxmox-default-kernel"), node("proxmox-default-kernel", headers)
+    mirror.publish("dkms", "3")
+    test, production = node("proxmox-default-kernel"), node("proxmox-default-kernel", headers, "dkms")
     publish_kernel(mirror, new, default="2.1", kinds=["kernel"] if obstacle == "mirror" else ["kernel", "headers"])
     if obstacle == "hold":
         production.command("apt-mark", "hold", headers)
@@ -459,6 +460,14 @@ def test_kernel_whose_headers_cannot_follow_is_refused(mirror, node, call, heade
         production.write("/etc/apt/preferences.d/headers", pin)
     assert headers in refusal(call, production, versions=call(test, **CHECK)["versions"])
     assert headers in call(production, fails=True, **CHECK)["msg"]
+
+
+def test_held_headers_only_cause_a_warning_without_dkms(mirror, node, call):
+    publish_kernel(mirror, "6.17.2-1", default="2.0")
+    machine = node("proxmox-default-kernel", "proxmox-headers-6.17")
+    publish_kernel(mirror, "6.17.4-1", default="2.1")
+    machine.command("apt-mark", "hold", "proxmox-headers-6.17")
+    assert "without its headers" in " ".join(call(machine, **CHECK)["warnings"])
 
 
 @pytest.mark.parametrize("has_dkms", [False, True])
