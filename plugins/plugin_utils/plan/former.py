@@ -20,6 +20,8 @@ _DAEMONS = ("ceph_mon", "ceph_mgr", "ceph_mds")
 # Each includes those after it
 _OF_DAEMON = ("create", "repair", "start", "enable")
 _OF_GATEWAY = ("restart", "start", "repair")
+# Up to 0.6.0, only the values named the new class of an OSD
+_NEW_CLASS = ": device class "
 # Up to 0.6.0, the removal of a member had no mark. The approved values name it all the same.
 _UNMARKED = ("user ", "firewall_ipset ", "guest_firewall ")
 
@@ -39,6 +41,8 @@ def _words(module: str, action: str, subject: str) -> Iterator[tuple[str, str]]:
         yield "change", module.replace("_", " ")
     if subject in _RENAMED:
         yield _RENAMED[subject]
+    if module == "ceph_osd" and _NEW_CLASS in subject:
+        yield action, subject.partition(_NEW_CLASS)[0]
     if action == "remove" and subject.startswith("/"):
         yield "change", subject
     for modules, verbs in ((_DAEMONS, _OF_DAEMON), (("ceph_rgw",), _OF_GATEWAY)):

@@ -37,6 +37,7 @@ def said(step, words, **more):
         ("ceph.metadata_server", "create the metadata server", "enable the metadata server"),
         ("ceph.init", "initialize Ceph", "update the configuration of Ceph"),
         ("ceph.manager_modules", "change ceph mgr module", "disable manager modules"),
+        ("ceph.osds", "update osd.3", "update osd.3: device class ssd -> hdd"),
         ("gateways.gateway", "change ceph rgw", "start the object gateway"),
         ("gateways.removal", "change ceph rgw", "remove the object gateway"),
         ("host.settings", "change node settings", APPLY),
