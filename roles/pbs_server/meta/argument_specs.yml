@@ -228,6 +228,7 @@ argument_specs:
             default: false
             description: Whether to also replace disks of a ZFS pool that have not failed.
       pbs_server_datasets:
+        version_added: 0.7.0
         type: list
         elements: dict
         default: []
@@ -248,6 +249,7 @@ argument_specs:
             default: present
             description: V(absent) destroys the dataset and its snapshots, if O(pbs_server_datasets_remove) lists it.
       pbs_server_datasets_remove:
+        version_added: 0.7.0
         type: list
         elements: str
         default: []
