@@ -29,6 +29,7 @@ def import_collection() -> None:
         package = importlib.import_module(f"ansible_collections.baremetal.proxmox.plugins.{kind}")
         for plugin in pkgutil.iter_modules(package.__path__, f"{package.__name__}."):
             importlib.import_module(plugin.name)
+    importlib.import_module("ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.other_playbooks")
 
 
 def become_playbook(request: dict[str, Any]) -> None:

@@ -18,7 +18,7 @@ _CONSUMERS = {"report": "the report", "verify": "`verify.yml`", "watch": "the he
 
 def steps(role: Path) -> Iterator[Row]:
     """Name, module and file of each step that the tasks of a role name."""
-    known = importlib.import_module(f"{PLUGINS}.plugin_utils.plan.tasks").STEPS
+    known = importlib.import_module(f"{PLUGINS}.plugin_utils.plan.catalog").load_all().steps
     for name in site_order.steps_of_role(role):
         step = known[name]
         source = Path(inspect.getfile(step.decide)).resolve().relative_to(ROOT / "plugins/plugin_utils")

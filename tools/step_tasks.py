@@ -15,7 +15,7 @@ RESOURCES = PLAYBOOKS / "resources.yml"
 
 def problems() -> list[str]:
     """Return a message for each step that lacks a task, and for each task that lacks its step."""
-    known = importlib.import_module(f"{PLUGINS}.plugin_utils.plan.tasks").STEPS
+    known = importlib.import_module(f"{PLUGINS}.plugin_utils.plan.catalog").load_all().steps
     tasks = _all_tasks()
     found = []
     for name, step in known.items():
@@ -23,7 +23,7 @@ def problems() -> list[str]:
             found.append(_describe_missing_task(name, ROOT / step.run_by, tasks))
     for task in tasks:
         if task.step not in known:
-            hint = "Define it, and list the file of a new phase in plugins/plugin_utils/phases/registry.py."
+            hint = "Define it, and list the file of a new phase in phases/registry.py or plan/other_playbooks.py."
             found.append(f"{_relative(task.file)}: there is no step {task.step}. {hint}")
     return [*found, *_differences_from_resources()]
 

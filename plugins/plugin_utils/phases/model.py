@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
+from types import ModuleType
 from typing import Literal, TypeVar
 
 from ...module_utils.core.effects import Change
@@ -175,3 +176,7 @@ class Phase:
         """Declares a condition or a list that a role needs for a keyword of a task, such as C(when) or C(loop)."""
         self.decisions[f"{self.name}.{function.__name__}"] = function
         return function
+
+
+def list_phases(files: Iterable[ModuleType]) -> list[Phase]:
+    return [value for file in files for value in vars(file).values() if isinstance(value, Phase)]

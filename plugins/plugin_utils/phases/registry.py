@@ -2,47 +2,33 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""All phases, and the steps that the plan has, in the order of site.yml."""
+"""The phases of site.yml, and the steps that the plan has, in their order."""
 
 from __future__ import annotations
 
 from . import (
-    accept,
-    accept_stages,
     alerts,
     backup,
-    backup_recovery,
     backup_server,
     base,
     ceph,
     ceph_gateways,
-    ceph_upgrade,
     certificate,
     cluster,
-    drill,
     file_backup,
     firewall,
-    gather,
     guest,
     guest_system,
     ha,
-    history,
     hooks,
     host,
-    install,
     machines,
     members,
     network,
-    patch,
-    power,
     preflight,
     qdevice,
     reboot,
-    recover,
-    recover_ceph,
-    recover_report,
     resources,
-    restore,
     sdn,
     security,
     server_certificate,
@@ -52,49 +38,34 @@ from . import (
     server_settings,
     storage,
     target_tests,
-    upgrade,
     verify,
     verify_servers,
 )
-from .model import SITE_PLAYBOOK, Phase
+from .model import SITE_PLAYBOOK, list_phases
 from .order import ORDER
 
 _FILES = (
-    accept,
-    accept_stages,
     alerts,
     backup,
-    backup_recovery,
     backup_server,
     base,
     ceph,
     ceph_gateways,
-    ceph_upgrade,
     certificate,
     cluster,
-    drill,
     file_backup,
     firewall,
-    gather,
     guest,
     guest_system,
     ha,
-    history,
     host,
-    install,
     machines,
     members,
     network,
-    patch,
-    power,
     preflight,
     qdevice,
     reboot,
-    recover,
-    recover_ceph,
-    recover_report,
     resources,
-    restore,
     sdn,
     security,
     server_certificate,
@@ -104,11 +75,10 @@ _FILES = (
     server_settings,
     storage,
     target_tests,
-    upgrade,
     verify,
     verify_servers,
 )
-PHASES = [*(one for file in _FILES for one in vars(file).values() if isinstance(one, Phase)), *hooks.PHASES]
+PHASES = [*list_phases(_FILES), *hooks.PHASES]
 _COMPARED = {name: step for phase in PHASES if phase.compared for name, step in phase.steps.items()}
 
 STEPS = {name: _COMPARED[name] for name in ORDER if name in _COMPARED}

@@ -17,22 +17,9 @@ from ...module_utils.core.findings import missing
 from ..phases import registry, selection
 from ..phases.context import Data, Run
 from ..phases.model import Call, Note, Phase, Problem, Step
-from . import approval, comparison, hook_facts, hook_preview, outlook, updates
+from . import approval, catalog, comparison
 from .schedule import SITE, Schedule
 
-PHASES = {
-    phase.name: phase
-    for phase in (
-        *registry.PHASES,
-        comparison.PHASE,
-        hook_facts.PHASE,
-        hook_preview.PHASE,
-        outlook.PHASE,
-        updates.PHASE,
-    )
-}
-STEPS = {name: step for phase in PHASES.values() for name, step in phase.steps.items()}
-DECISIONS = {name: one for phase in PHASES.values() for name, one in phase.decisions.items()}
 _CHECKS = ("preflight", "server_preflight", "verify", "verify_servers", "report")
 
 
@@ -58,9 +45,10 @@ def _is_left_out(run: Run, phase: Phase) -> bool:
 
 
 def task(run: Run, name: str) -> Task:
-    if name not in STEPS:
-        raise InputError(missing("step", name, STEPS))
-    step, schedule = STEPS[name], Schedule(run)
+    steps = catalog.load_for(name).steps
+    if name not in steps:
+        raise InputError(missing("step", name, steps))
+    step, schedule = steps[name], Schedule(run)
     run.current, run.idle, run.settled = schedule.current(step), schedule.idle, schedule.settled
     run.keeps_readings = schedule.keeps_readings
     if _is_left_out(run, step.phase) or schedule.skips_hooks(step):
@@ -90,17 +78,17 @@ def task(run: Run, name: str) -> Task:
 
 def decided(run: Run, name: str) -> object:
     """Whether a phase runs, the items of a step's calls, or the value of a decision."""
-    schedule = Schedule(run)
-    if name in PHASES:
-        if _is_left_out(run, PHASES[name]):
+    schedule, known = Schedule(run), catalog.load_for(name)
+    if name in known.phases:
+        if _is_left_out(run, known.phases[name]):
             return False
-        return schedule.enters(PHASES[name]) and PHASES[name].applies(run.own)
-    if name in DECISIONS:
-        if _is_left_out(run, PHASES[name.partition(".")[0]]):
+        return schedule.enters(known.phases[name]) and known.phases[name].applies(run.own)
+    if name in known.decisions:
+        if _is_left_out(run, known.phases[name.partition(".")[0]]):
             return []
         run.idle, run.settled = schedule.idle, schedule.settled
         run.keeps_readings = schedule.keeps_readings
-        return DECISIONS[name](run.own)
+        return known.decisions[name](run.own)
     found = task(run, name)
     if found.step.opaque and found.problems:
         # its task only includes files, and could not report them

@@ -13,7 +13,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup_server, hooks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import SEEN
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison, tasks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import catalog, comparison, tasks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ill_cluster import WELL, run
 from validate_in_process import judge
@@ -36,7 +36,7 @@ def with_hooks(inventory, *listed, **variables):
 
 def planned(given, step):
     given.planning = True
-    return tasks.STEPS[step].work(given.own)
+    return catalog.load_all().steps[step].work(given.own)
 
 
 def test_the_choices_are_the_places():

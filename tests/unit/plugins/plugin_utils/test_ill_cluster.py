@@ -11,8 +11,9 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph import chec
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import ceph as ceph_phase
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import guest, ha
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import POSTPONED, SEEN, Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import postponement
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import STEPS, decided, task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
 
 NODES, OFF = ["pve1", "pve2", "pve3"], {"unreachable": True, "msg": "No route to host"}

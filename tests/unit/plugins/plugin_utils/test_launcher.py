@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import connection
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import prepared
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import tasks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import catalog, tasks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping import bundle, launcher, subjects
 
 PLUGINS = Path(launcher.__file__).parents[2]
@@ -140,4 +140,4 @@ def test_incomplete_bytecode_is_not_kept(host):
     ],
 )
 def test_only_site_keeps_bytecode(step, variables, keeps):
-    assert tasks.is_of_site(tasks.STEPS[step], variables) == keeps
+    assert tasks.is_of_site(catalog.load_all().steps[step], variables) == keeps

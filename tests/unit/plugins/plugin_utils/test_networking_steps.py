@@ -8,11 +8,12 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.debian import PYTHON
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import PHASES, POSITION
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import catalog
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
 
-STEPS = {name: one for phase in PHASES for name, one in phase.steps.items()}
+STEPS = catalog.load_all().steps
 FOUND = {"packages": [], "unfinished": False, "reboot_required": ["a new kernel"]}
 BLOCKED = {**FOUND, "reboot_obstacle": "networking.service is disabled"}
 # The steps that reboot, and the one before each that refuses or repairs

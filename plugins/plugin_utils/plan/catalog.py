@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The phases, steps and decisions by their names.
+
+Ansible compiles a collection anew in each run, so site.yml does not import the phases of the other playbooks.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Iterable
+
+from ..phases import registry
+from ..phases.model import Phase
+from . import comparison, hook_facts, hook_preview, outlook
+
+
+class Catalog:
+    def __init__(self, phases: Iterable[Phase]) -> None:
+        self.phases = {phase.name: phase for phase in phases}
+        self.steps = {name: step for phase in self.phases.values() for name, step in phase.steps.items()}
+        self.decisions = {name: decide for phase in self.phases.values() for name, decide in phase.decisions.items()}
+
+
+_OF_SITE = Catalog([*registry.PHASES, comparison.PHASE, hook_facts.PHASE, hook_preview.PHASE, outlook.PHASE])
+
+
+@functools.cache
+def load_all() -> Catalog:
+    from . import other_playbooks
+
+    return Catalog([*_OF_SITE.phases.values(), *other_playbooks.PHASES])
+
+
+def load_for(name: str) -> Catalog:
+    """Return a catalog that has this phase, step or decision, if it exists."""
+    return _OF_SITE if name.partition(".")[0] in _OF_SITE.phases else load_all()

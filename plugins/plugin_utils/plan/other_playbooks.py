@@ -1,0 +1,47 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The phases that site.yml does not run. Only C(catalog.load_all) imports this file."""
+
+from __future__ import annotations
+
+from ..phases import (
+    accept,
+    accept_stages,
+    backup_recovery,
+    ceph_upgrade,
+    drill,
+    gather,
+    history,
+    install,
+    patch,
+    power,
+    recover,
+    recover_ceph,
+    recover_report,
+    restore,
+    upgrade,
+)
+from ..phases.model import list_phases
+from . import updates
+
+_FILES = (
+    accept,
+    accept_stages,
+    backup_recovery,
+    ceph_upgrade,
+    drill,
+    gather,
+    history,
+    install,
+    patch,
+    power,
+    recover,
+    recover_ceph,
+    recover_report,
+    restore,
+    upgrade,
+    updates,
+)
+PHASES = list_phases(_FILES)
