@@ -312,13 +312,15 @@ unit-system: metal $(STATE)/browser-packages
 SANITY := $(STATE)/sanity/ansible_collections/baremetal/proxmox
 .PHONY: sanity
 sanity: tools
+sanity test-ansible-sanity:
 	@rm -rf $(SANITY) && mkdir -p $(SANITY)
 	# what users get; rehearsal/ and tests/ are ruff's
 	{ git ls-files -co --exclude-standard -z ':!rehearsal' ':!tests'; git ls-files -co --exclude-standard -z tests/sanity; } |
 	  tar -c --null --ignore-failed-read -T - | tar -x -C $(SANITY)
 	cache=$(HOME)/.ansible/test/cache
 	mkdir -p $$cache
-	pip=$$(grep -rhoE "pip='[0-9.]+'" $(VENV)/lib/python3*/site-packages/ansible_test/_internal/python_requirements.py | tr -dc '0-9.')
+	venv=$$(python3 -c 'import sys; print(sys.prefix)')
+	pip=$$(grep -rhoE "pip='[0-9.]+'" $$venv/lib/python3*/site-packages/ansible_test/_internal/python_requirements.py | tr -dc '0-9.')
 	cp tests/sanity/get_pip.py $$cache/get_pip_$${pip//./_}.py
 	cd $(SANITY) && git init -q .
 	ansible-test sanity --color no --python $$(python3 -c 'import sys; print("%d.%d" % sys.version_info[:2])')
@@ -362,9 +364,9 @@ $(OTHER)/ready: requirements.txt tests/requirements-scenario.txt | $(STATE)/pack
 	$(OTHER)/venv/bin/pip install -q --no-compile -r tests/requirements-scenario.txt ansible-runner 'ansible-core==$(ANSIBLE).*'
 	touch $@
 
-OTHER_PARTS := test-ansible-secrets test-ansible-scenario
+OTHER_PARTS := test-ansible-sanity test-ansible-secrets test-ansible-scenario
 .PHONY: test-ansible test-ansible-venv $(OTHER_PARTS)
-test-ansible: $(OTHER_PARTS) ## the tests for secrets and lying nodes and the scenario default, with ANSIBLE=2.17 to 2.22
+test-ansible: $(OTHER_PARTS) ## sanity, the tests for secrets and lying nodes, and the scenario default, with ANSIBLE=2.17 to 2.22
 test-ansible-venv: $(OTHER)/ready
 
 $(OTHER_PARTS): export PATH := $(OTHER)/venv/bin:$(PATH)
