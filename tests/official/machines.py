@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import redfish
+import urllib3
 from pve_rehearsal.rack.machine import node_dir
 from pve_rehearsal.rack.metal import machine
 from pve_rehearsal.rack.model import Spec
@@ -74,6 +75,8 @@ class ControlledMachine(redfish.Machine):
 def serve_bmc(rack: Rack) -> Iterator[redfish.Bmc]:
     """Start a BMC with empty virtual drives for all machines."""
     machines = [ControlledMachine(rack, name) for name in NODES]
+    # Like most BMCs, the emulator does not verify the server of an image
+    urllib3.disable_warnings(urllib3.exceptions.InsecureRequestWarning)
     with tempfile.TemporaryDirectory(prefix="bmc-", dir=rack.directory) as directory:
         # The emulator downloads the image once for each machine, and /tmp may be in memory
         previous, tempfile.tempdir = tempfile.tempdir, directory
