@@ -115,8 +115,7 @@ class Copies:
             raise ProxmoxError("it is offline")
         if not self._view.has_storage(node, disk.storage):
             raise ProxmoxError("that storage is inactive")
-        listed = self._view.list_volumes(node, disk.storage)
-        return any(name_of(disk.volume) == name_of(volume.id) for volume in listed)
+        return self._view.lists_volume(node, disk.volume)
 
     def _date(self, node: str, disk: Disk, jobs: list[Job]) -> Copy | None:
         """A volume that no replication has written only shares its name with the guest's."""

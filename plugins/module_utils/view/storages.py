@@ -110,16 +110,19 @@ class StorageView(NodeView):
             # there is no such storage, or it is offline
             return []
 
+    def lists_volume(self, node: str, volume: str) -> bool:
+        """Raise ApiError if the storage does not answer."""
+        return name_of(volume) in {name_of(found.id) for found in self.list_volumes(node, find_storage(volume))}
+
     def lacks_local_volume(self, node: str, volume: str) -> bool:
         """Shared storages are not listed, which may take long. A storage that does not answer, or a token, tells nothing."""
         storage, parsed = self.get_settled_storage(find_storage(volume)), VolumeId.parse(volume)
         if not (parsed and storage.is_local) or "!" in self.api.user:
             return False
         try:
-            stored = self.list_volumes(node, storage.name)
+            return not self.lists_volume(node, volume)
         except ApiError:
             return False
-        return name_of(volume) not in {name_of(found.id) for found in stored}
 
     def read_volume(self, node: str, volume: str) -> StoredVolume:
         row = self._read_row(f"/nodes/{node}/storage/{find_storage(volume)}/content/{volume}")
