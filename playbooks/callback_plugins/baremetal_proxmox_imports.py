@@ -10,7 +10,6 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.task_output import STEP
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import catalog
 
 
 class CallbackModule(CallbackBase):
@@ -21,4 +20,7 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         if task.action == STEP:
+            # validate.yml has no step, and does without the phases
+            from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import catalog
+
             catalog.load_for(str(task.args.get("name")))
