@@ -9,9 +9,10 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import registry
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run, variable_of
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registered import REGISTERED
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import tasks as known
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import catalog
 
 ROOT = Path(__file__).parents[2]
+KNOWN = catalog.load_all()
 STEP = "baremetal.proxmox.step"
 SOURCES = "\n".join(
     path.read_text()
@@ -78,7 +79,7 @@ SITE = list(walk(ROOT / "playbooks/site.yml"))
 def described(action, task):
     if action != STEP:
         return action.rpartition(".")[2] in HARMLESS
-    step = known.STEPS[task[STEP]["name"]]
+    step = KNOWN.steps[task[STEP]["name"]]
     if step.reads:
         return step.module.rpartition(".")[2] in HARMLESS or task.get("check_mode") is True or step.id in QUESTIONS
     return (step.part_of or step.id) in {name for name, one in registry.STEPS.items() if one.planned}
@@ -116,9 +117,9 @@ def test_all_names_exist_and_are_used():
     steps |= set(re.findall(r"decided', '((?:before|after)_\w+\.tasks)'", SOURCES))
     lookups = re.findall(r"proxmox\.(?:due|decided)', ([^)]+)\)", SOURCES)
     asked = {name for names in lookups for name in re.findall(r"[\w.]+", names)}
-    assert steps == set(known.STEPS)
-    assert asked - steps - set(known.PHASES) == set(known.DECISIONS)
-    assert {name.split()[0] for step in known.STEPS.values() for name in step.after} <= steps
+    assert steps == set(KNOWN.steps)
+    assert asked - steps - set(KNOWN.phases) == set(KNOWN.decisions)
+    assert {name.split()[0] for step in KNOWN.steps.values() for name in step.after} <= steps
 
 
 def answers():

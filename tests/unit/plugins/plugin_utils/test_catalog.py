@@ -6,10 +6,12 @@
 
 import json
 import subprocess
+from pathlib import Path
 
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.model import SITE_PLAYBOOK
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import catalog, other_playbooks
 
+IMPORTER = Path("playbooks/callback_plugins/baremetal_proxmox_imports.py")
 # Prints what the main process of Ansible has imported when a play starts
 OBSERVER = """
 import sys
@@ -38,7 +40,9 @@ def test_main_process_imports_the_other_playbooks_with_their_first_step(tmp_path
         task = {"baremetal.proxmox.step": {"name": step}, "when": False}
         plays.append({"name": name, "hosts": "localhost", "gather_facts": False, "tasks": [task]})
     (tmp_path / "play.yml").write_text(json.dumps(plays))
-    command = ["ansible-playbook", str(tmp_path / "play.yml")]
-    output = subprocess.run(command, input="", capture_output=True, text=True, timeout=120, check=True).stdout
+    command = ["ansible-playbook", "-vvvv", str(tmp_path / "play.yml")]
+    done = subprocess.run(command, input="", capture_output=True, text=True, timeout=120, check=True)
+    output = done.stdout + done.stderr
+    assert f"Loading callback plugin {IMPORTER.stem} " in output
     assert "site has ['ceph']" in output
     assert "other has ['accept', 'ceph', 'recover', 'upgrade']" in output
