@@ -10,18 +10,22 @@ Ansible compiles a collection anew in each run, so site.yml does not import the 
 from __future__ import annotations
 
 import functools
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
 from ..phases import registry
-from ..phases.model import Phase
+from ..phases.context import Host
+from ..phases.model import Phase, Step
 from . import comparison, hook_facts, hook_preview, outlook
 
 
 class Catalog:
     def __init__(self, phases: Iterable[Phase]) -> None:
         self.phases = {phase.name: phase for phase in phases}
-        self.steps = {name: step for phase in self.phases.values() for name, step in phase.steps.items()}
-        self.decisions = {name: decide for phase in self.phases.values() for name, decide in phase.decisions.items()}
+        self.steps: dict[str, Step] = {}
+        self.decisions: dict[str, Callable[[Host], object]] = {}
+        for phase in self.phases.values():
+            self.steps.update(phase.steps)
+            self.decisions.update(phase.decisions)
 
 
 _OF_SITE = Catalog([*registry.PHASES, comparison.PHASE, hook_facts.PHASE, hook_preview.PHASE, outlook.PHASE])
