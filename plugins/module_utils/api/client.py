@@ -73,11 +73,14 @@ _FINGERPRINT = re.compile(r"(?:[0-9A-Fa-f]{2}:?){31}[0-9A-Fa-f]{2}")
 class Transport(Protocol):
     """One attempt at one call."""
 
-    def send(self, method: str, path: str, params: Mapping[str, Any], timeout: float) -> Any: ...
+    def send(self, method: str, path: str, params: Mapping[str, Any], timeout: float) -> Any:
+        pass
 
-    def renew(self) -> bool: ...
+    def renew(self) -> bool:
+        pass
 
-    def close(self) -> None: ...
+    def close(self) -> None:
+        pass
 
 
 class Client:

@@ -21,9 +21,11 @@ COMPARISON_SECONDS = 40
 class Monitors(Protocol):
     """See ceph/connection.py."""
 
-    def command(self, prefix: str, /, **arguments: Any) -> Any: ...
+    def command(self, prefix: str, /, **arguments: Any) -> Any:
+        pass
 
-    def close(self) -> None: ...
+    def close(self) -> None:
+        pass
 
 
 class Api:

@@ -47,9 +47,11 @@ LIBRARY_HINT = "Install python3-proxmoxer and python3-requests on it, as the rol
 class Identity(Protocol):
     """The headers of a call; C(renew) gets new secrets, and returns False where there are none."""
 
-    def headers(self, method: str) -> dict[str, str]: ...
+    def headers(self, method: str) -> dict[str, str]:
+        pass
 
-    def renew(self) -> bool: ...
+    def renew(self) -> bool:
+        pass
 
 
 class Token:

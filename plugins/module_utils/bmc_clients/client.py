@@ -72,37 +72,44 @@ class Client(ABC):
         """Log out: a BMC has only a few sessions."""
 
     @abstractmethod
-    def state(self) -> State: ...
+    def state(self) -> State:
+        pass
 
     @abstractmethod
-    def power(self) -> str: ...
+    def power(self) -> str:
+        pass
 
     @abstractmethod
     def switch(self, wanted: str) -> None:
         """Ask for a power state, without waiting for it."""
 
     @abstractmethod
-    def reset(self) -> None: ...
+    def reset(self) -> None:
+        pass
 
     @abstractmethod
-    def shows_mac(self, mac: str) -> bool: ...
+    def shows_mac(self, mac: str) -> bool:
+        pass
 
     @abstractmethod
-    def require_drive(self) -> None: ...
+    def require_drive(self) -> None:
+        pass
 
     @abstractmethod
     def change_media(self, url: str | None) -> None:
         """Eject the image, and insert that at C(url), if any."""
 
     @abstractmethod
-    def require_boot_device(self, target: str) -> None: ...
+    def require_boot_device(self, target: str) -> None:
+        pass
 
     @abstractmethod
     def has_boot_options(self) -> bool:
         """Tell whether the next boot is already set to C(boot_mode) and C(boot_url)."""
 
     @abstractmethod
-    def boot_once(self, target: str) -> None: ...
+    def boot_once(self, target: str) -> None:
+        pass
 
     def turn(self, wanted: str) -> None:
         # Dell's boot action may have turned it on

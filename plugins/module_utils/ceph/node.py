@@ -203,10 +203,12 @@ class Daemon(abc.ABC):
         self._started = False
 
     @abc.abstractmethod
-    def read(self) -> Any: ...
+    def read(self) -> Any:
+        pass
 
     @abc.abstractmethod
-    def apply(self, step: str, now: Any) -> None: ...
+    def apply(self, step: str, now: Any) -> None:
+        pass
 
     @abc.abstractmethod
     def present(self, *, check: bool) -> tuple[Any, Any, list[str]]:

@@ -16,4 +16,5 @@ class Options(Protocol):
     given: Any
     check_mode: bool
 
-    def warn(self, warning: str) -> None: ...
+    def warn(self, warning: str) -> None:
+        pass

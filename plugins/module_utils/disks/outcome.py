@@ -16,9 +16,11 @@ from ..node.machine import Machine
 
 
 class Step(Protocol):
-    def summary(self) -> Declared: ...
+    def summary(self) -> Declared:
+        pass
 
-    def run(self, machine: Machine) -> None: ...
+    def run(self, machine: Machine) -> None:
+        pass
 
 
 def run_steps(machine: Machine, steps: Iterable[Step]) -> None:

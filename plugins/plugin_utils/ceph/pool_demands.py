@@ -23,7 +23,8 @@ _LEAST_PG_NUM_OF_CEPHFS = 8
 
 
 class Variables(Protocol):
-    def get(self, variable: str, /) -> Any: ...
+    def get(self, variable: str, /) -> Any:
+        pass
 
 
 @dataclass(frozen=True)

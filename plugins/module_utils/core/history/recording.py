@@ -15,9 +15,11 @@ from ..wording import Result, changes_in
 
 
 class Listener(Protocol):
-    def making(self, changes: Iterable[Change]) -> AbstractContextManager[None]: ...
+    def making(self, changes: Iterable[Change]) -> AbstractContextManager[None]:
+        pass
 
-    def announce(self, text: str) -> None: ...
+    def announce(self, text: str) -> None:
+        pass
 
 
 class Active:

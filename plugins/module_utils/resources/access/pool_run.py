@@ -32,7 +32,8 @@ class Part(Options, Protocol):
     memory: Any
 
     @property
-    def removes(self) -> bool: ...
+    def removes(self) -> bool:
+        pass
 
 
 def find_conflicts(pools: Sequence[Wanted], guest_pools: GuestPools) -> Iterator[Finding]:

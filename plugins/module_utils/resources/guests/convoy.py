@@ -29,15 +29,19 @@ class Step(Protocol):
     """C(target): None for a guest that stays on its node. Not C(live): the guest is stopped or started."""
 
     @property
-    def guest(self) -> Guest: ...
+    def guest(self) -> Guest:
+        pass
 
     @property
-    def target(self) -> str | None: ...
+    def target(self) -> str | None:
+        pass
 
     @property
-    def live(self) -> bool: ...
+    def live(self) -> bool:
+        pass
 
-    def summary(self) -> dict[str, Any]: ...
+    def summary(self) -> dict[str, Any]:
+        pass
 
 
 _Step = TypeVar("_Step", bound=Step)

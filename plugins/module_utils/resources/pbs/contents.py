@@ -15,7 +15,8 @@ _OWN_FILES = ("index.json.blob", "client.log.blob")
 
 
 class Reader(Protocol):
-    def get(self, path: str, /, **params: Any) -> Any: ...
+    def get(self, path: str, /, **params: Any) -> Any:
+        pass
 
 
 class Group(NamedTuple):

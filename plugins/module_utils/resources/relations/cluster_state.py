@@ -39,11 +39,14 @@ class KnownGuest(NamedTuple):
 class State(Protocol):
     """A check says nothing about what the state does not know."""
 
-    def items(self, resource: type[Resource]) -> Mapping[str, Item]: ...
+    def items(self, resource: type[Resource]) -> Mapping[str, Item]:
+        pass
 
-    def nodes(self) -> set[str]: ...
+    def nodes(self) -> set[str]:
+        pass
 
-    def guest(self, vmid: str) -> KnownGuest | None: ...
+    def guest(self, vmid: str) -> KnownGuest | None:
+        pass
 
     def homes(self, vmid: str) -> set[str]:
         """Return the node of a guest, or all that it may be on."""
