@@ -75,8 +75,8 @@ THEIRS = {
         "netif": {"net0": "name=eth0,bridge=vmbr0,ip=dhcp"},
     }
 }
-# 0.5.0
-RELEASE = "5655a062"
+# 0.6.0
+RELEASE = "bb499d31"
 ROUNDS = 5
 DRIFT = {
     "sysctl": "sed -i 's/= 600/= 601/' /etc/sysctl.d/zz-baremetal-proxmox.conf",
