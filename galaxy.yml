@@ -14,6 +14,7 @@ repository: https://example.org/baremetal.proxmox
 build_ignore:
   - .ansible
   - .ansible-lint
+  - .ansible-lint-ignore
   - .ci
   - .git
   - .github
