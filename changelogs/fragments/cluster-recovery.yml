@@ -11,6 +11,7 @@ bugfixes:
   - >-
     ``recover.yml`` takes a node back into a cluster with a QDevice, which votes for the node afterwards. ``site.yml`` sets the
     QDevice up again if any node is not registered with it.
+  - cluster_qdevice - starts ``corosync-qdevice`` on all nodes if ``pvecm qdevice setup`` tries that too early and fails.
   - cluster_qdevice - only warns of an offline node in check mode.
   - >-
     The removal of a node takes the address of its monitor out of ``mon_host``, also if the monitor has left Ceph's map before.

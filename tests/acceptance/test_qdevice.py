@@ -15,6 +15,14 @@ pytestmark = pytest.mark.usefixtures("impatient_ssh")
 BUILD = builds.BARE_EDGE
 QDEVICE = ("-e", "pve_cluster_qdevice=pbs1")
 VOTING = "A,V,NMW"
+# The next start fails and uses up systemd's limit, as happens by chance right after the QDevice was removed
+SPOIL_START = r"""
+mkdir -p /run/systemd/system/corosync-qdevice.service.d
+printf '%s\n' '[Unit]' StartLimitIntervalSec=1h StartLimitBurst=1 '[Service]' 'ExecStartPre=sh -c "! rm /run/spoiled"' \
+  > /run/systemd/system/corosync-qdevice.service.d/spoiled.conf
+touch /run/spoiled
+systemctl daemon-reload
+"""
 
 
 @pytest.fixture(scope="module", name="site")
@@ -58,8 +66,10 @@ def test_a_node_with_a_new_boot_disk_gets_the_vote_again(site):
     host_key = ("-e", f"pve_recover_host_key={site.rack.reinstall(node)}")
     recover(site, node, *host_key, "--check")
     assert states(site, survivor) == [VOTING]
+    site.run(survivor, ["sh", "-ec", SPOIL_START])
     recover(site, node, *host_key)
     assert states(site, node) == states(site, survivor) == [VOTING, VOTING]
+    site.run(survivor, ["systemctl", "is-enabled", "corosync-qdevice"])
     assert set(site.converge(*QDEVICE).changed.values()) == {0}
 
 

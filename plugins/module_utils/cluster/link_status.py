@@ -7,17 +7,16 @@
 from __future__ import annotations
 
 import json
-import shlex
 from concurrent.futures import ThreadPoolExecutor
 
 from ..core.errors import CliError, ProxmoxError
 from ..node.commands import CFGTOOL, IP_ADDRESS, Command
 from ..node.machine import Machine
 from .corosync import Conf, parse_links
+from .member_commands import run_on_member
 from .membership import Membership
 from .running import parse_cmap
 
-SSH = Command(("ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-l", "root"), rest="arguments")
 VERSION = Command(("corosync-cmapctl", "-g", "totem.config_version"))
 
 
@@ -58,15 +57,8 @@ class LinkStatus:
             return dict(zip(self._members, pool.map(lambda name: self._ask(name, command), self._members), strict=True))
 
     def _ask(self, name: str, command: Command) -> str:
-        if name == self._machine.hostname:
-            return self._machine.cli.run(command).stdout
-        # the trust between members that Proxmox sets up (PVE/SSHInfo.pm)
-        options, keys = ["-o", f"HostKeyAlias={name}"], f"/etc/pve/nodes/{name}/ssh_known_hosts"
-        if self._machine.path(keys).exists():
-            options += ["-o", f"UserKnownHostsFile={keys}", "-o", "GlobalKnownHostsFile=none"]
-        arguments = [*options, "--", self._members[name].address or name, shlex.join(command.words)]
         try:
-            return self._machine.cli.run(SSH, arguments=arguments).stdout
+            return run_on_member(self._machine, name, self._members[name].address, command)
         except CliError as error:
             raise ProxmoxError(
                 f"{self._machine.hostname}: cannot check the corosync links of {name}: {error.message}",

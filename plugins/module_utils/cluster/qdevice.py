@@ -7,14 +7,16 @@
 from __future__ import annotations
 
 import ipaddress
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from ..core.errors import InputError, ProxmoxError
+from ..core.errors import CliError, InputError, ProxmoxError
 from ..core.wait import Deadline
 from ..node.commands import QUORUMTOOL, Command, flag
 from ..node.machine import Machine, require_root
 from .corosync import parse_qdevice_states, same_address
-from .membership import await_quorum, corosync_status
+from .member_commands import run_on_member
+from .membership import Membership, await_quorum, corosync_status
 
 if TYPE_CHECKING:
     from ..core.options import Options
@@ -29,6 +31,7 @@ REQUIRED_IF = [("state", "present", ["address"])]
 SETUP = Command(("pvecm", "qdevice", "setup"), ("address",), {"force": flag("--force")})
 # 5: a node never had the device's service, as after a join
 REMOVE = Command(("pvecm", "qdevice", "remove"), ok=(0, 5))
+START = Command(("sh", "-c", "systemctl reset-failed corosync-qdevice; systemctl enable --now corosync-qdevice"))
 
 
 def converge(module: Options) -> dict[str, Any]:
@@ -58,14 +61,39 @@ def converge(module: Options) -> dict[str, Any]:
         if present:
             remove(machine, params["timeout"])
         if wanted:
-            # also what an interrupted setup has left
-            machine.cli.run(SETUP, timeout=params["timeout"], address=wanted, force=True)
+            _set_up(machine, local, wanted, params["timeout"])
             await_vote(machine, params["timeout"])
     return {
         "changed": not same,
         "qdevice": wanted,
         "diff": {"before": {"qdevice": present}, "after": {"qdevice": wanted}},
     }
+
+
+def _set_up(machine: Machine, local: Membership, address: str, seconds: float) -> None:
+    """pvecm ends at the first node whose daemon does not start, when all else is done.
+
+    The daemon exits while its corosync has no QDevice. That lasts for a second after pvecm has written the configuration.
+    After a removal, systemd may also have restarted it until its limit.
+    """
+    try:
+        # force: also what an interrupted setup has left
+        machine.cli.run(SETUP, timeout=seconds, address=address, force=True)
+    except CliError as error:
+        if "systemctl start corosync-qdevice" not in error.message:
+            raise
+        deadline = Deadline(min(seconds, 60))
+        for name, member in local.members.items():
+            start = partial(_start_daemon, machine, name, member.address)
+            deadline.until(f"corosync-qdevice to start on {name}", start, interval=1)
+
+
+def _start_daemon(machine: Machine, name: str, address: str | None) -> tuple[bool, str | None]:
+    try:
+        run_on_member(machine, name, address, START)
+    except CliError as error:
+        return False, error.message
+    return True, None
 
 
 def _is_registered(machine: Machine) -> bool:

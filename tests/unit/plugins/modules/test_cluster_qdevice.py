@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import qdevice
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster_qdevice
 
 from ..module_utils.cluster.world import Call, World, conf
@@ -21,6 +22,11 @@ NODES = (
     "         1          1    A,V,NMW pve1\n         2          1    {} pve2 (local)\n         0          1            Qdevice\n"
 )
 SETUP = f"pvecm qdevice setup {ADDRESS} --force 1"
+NOT_STARTED = (
+    "command 'ssh -o BatchMode=yes -l root 10.99.0.11 -- systemctl start corosync-qdevice' failed: exit code 1"
+)
+START = "systemctl reset-failed corosync-qdevice; systemctl enable --now corosync-qdevice"
+START_PVE1 = f"ssh -o BatchMode=yes -o ConnectTimeout=10 -l root -o HostKeyAlias=pve1 -- 10.99.0.11 sh -c '{START}'"
 
 
 @pytest.fixture
@@ -79,3 +85,21 @@ def test_offline_node_is_refused(world: World, monkeypatch: Any) -> None:
         "All nodes must be online to change the QDevice, but pve3"
         in converge(monkeypatch, world, address=ADDRESS)["msg"]
     )
+
+
+def test_daemons_that_pvecm_has_not_started_are_started(world: World, monkeypatch: Any) -> None:
+    calls = Call(SETUP, rc=255, stdout=NOT_STARTED), Call(START_PVE1, rc=1), Call(START_PVE1), Call(f"sh -c {START}")
+    monkeypatch.setattr(qdevice, "Deadline", lambda seconds: Deadline(seconds, sleep=world.sleep))
+    assert converge(monkeypatch, world, *calls, address=ADDRESS)["changed"]
+    assert world.cli.expected == []
+
+
+def test_daemon_that_never_starts_is_named(world: World, monkeypatch: Any) -> None:
+    calls = Call(SETUP, rc=255, stdout=NOT_STARTED), Call(START_PVE1, rc=1, stdout="See journalctl")
+    message = converge(monkeypatch, world, *calls, address=ADDRESS, timeout=0)["msg"]
+    assert "corosync-qdevice to start on pve1" in message and "See journalctl" in message
+
+
+def test_other_failure_of_the_setup_starts_nothing(world: World, monkeypatch: Any) -> None:
+    refused = Call(SETUP, rc=255, stdout="command 'ssh-copy-id' failed: exit code 1")
+    assert "ssh-copy-id" in converge(monkeypatch, world, refused, address=ADDRESS)["msg"]
