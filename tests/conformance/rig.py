@@ -193,7 +193,12 @@ class Rig:
         # A handshake for each question would take more CPU time than the task
         with contextlib.closing(self._connection()) as connection:
             while True:
-                answer = self._ask(connection, "GET", path, None, headers)
+                try:
+                    answer = self._ask(connection, "GET", path, None, headers)
+                except (ConnectionError, ssl.SSLEOFError):
+                    # The server closes a connection after five silent seconds, which a busy machine can cause
+                    connection.close()
+                    answer = self._ask(connection, "GET", path, None, headers)
                 if answer[2].get("data", {}).get("status") != "running":
                     return answer
                 assert time.monotonic() < deadline, f"{path} still runs"
