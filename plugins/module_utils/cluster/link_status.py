@@ -60,6 +60,8 @@ class LinkStatus:
         try:
             return run_on_member(self._machine, name, self._members[name].address, command)
         except CliError as error:
+            if name == self._machine.hostname:
+                raise
             raise ProxmoxError(
                 f"{self._machine.hostname}: cannot check the corosync links of {name}: {error.message}",
                 hint="Corosync must run there, and root must be able to log in over SSH, as for a migration.",
