@@ -125,7 +125,9 @@ def test_imported_disks_have_the_same_content(first: Site):
     first.run("pve1", ["pvesm", "set", "local", "--content", "backup,images,import,iso,rootdir,snippets,vztmpl"])
     first.rack.exec("pve1", ["sh", "-ec", EXPORT], input=OVF, text=True, check=True)
     common = {"kind": "vm", "node": "pve1", "storage": "guests", "onboot": False, "running": False}
-    variables = json.dumps({"pve_guests": [{**common, **one} for one in IMPORTED], "pve_guest_pairs": []})
+    guests = [{**common, **one} for one in IMPORTED]
+    # The rack's default for the memory would replace that of the OVF
+    variables = json.dumps({"pve_guests": guests, "pve_guest_pairs": [], "pve_guest_defaults": {}})
     first.converge("-e", variables, playbook="guest.yml")
     for one in IMPORTED:
         (disk,) = first.run("pve1", ["find", f"/srv/guests/images/{one['vmid']}", "-type", "f"]).split()
