@@ -1729,3 +1729,346 @@ releases:
         name: hooks
         namespace: null
     release_date: '2027-01-04'
+  0.7.0:
+    changes:
+      breaking_changes:
+      - A recovery only restores a guest that ``pve_recover_guests`` lists if its
+        backup may not fit, if a newer backup may exist, or if its disks may have
+        changed places. The same applies to the start of a guest whose snippet is
+        missing.
+      - A run fails if a removal is held back because its checkout is behind. ``pve_plan_fail``
+        fails if the preview of a hook ends early.
+      - Migrations and drains refuse a node that lacks the bridge or the hook script
+        of a running guest, which could not start there.
+      - Migrations, drains, reboots, starts and changes to HA are refused if a guest
+        could move to a node whose recovery has not ended, because that would overwrite
+        its newer volumes.
+      - The removal of a node and ``shutdown.yml`` stop if a node that was off comes
+        back during the run.
+      - The validation refuses a user property of a dataset whose spelling YAML changes,
+        such as ``0x1F``. Another value was stored.
+      - Two changes of 0.6.0 broke earlier inventories, and are undone. Groups of
+        a user and members of an IP set that the inventory does not list are removed,
+        and ``upgrade.yml`` ignores ``pve_plan_fail``.
+      - '``recover.yml`` and ``node_recover`` fail if a guest stays down for a reason
+        that may pass, if old volumes cannot be set aside, or if their node loses
+        its quorum. ``recover.yml`` also fails if the named nodes need nothing while
+        another one is offline. These runs reported a success that they had not achieved.'
+      - '``recover.yml`` and ``verify.yml`` fail if a guest runs on a node that does
+        not have its configuration.'
+      - '``upgrade.yml`` refuses a kernel that the installed headers cannot follow
+        on a host with DKMS. Reboots are refused while ``networking.service`` is disabled,
+        because the host would come back without its network.'
+      bugfixes:
+      - '**Data loss.** After a failed restore, the clean-up could delete a guest''s
+        surviving disk if its storage was inactive for a moment. A recovery also names
+        a shared volume that is missing, instead of silently restoring it.'
+      - '**Data loss.** Migrations, drains and ``upgrade.yml`` ran the replication
+        jobs that a recovery had paused, and overwrote the newer volumes on the returned
+        node. They now refuse that node until ``recover.yml`` has run again, and so
+        do reboots, starts and settings that could make HA move a guest there.'
+      - A node or backup server that was installed on Debian lost its network at the
+        first boot after ``apt purge '~c'``. ``site.yml`` now purges ifupdown and
+        enables ``networking.service``, also on existing hosts. Run it once. While
+        the service is disabled, the health check ``networking`` warns, and reboots
+        are refused.
+      - A node without the guests' bridge no longer gets new guests while another
+        node is suitable. Migrations and drains refuse it for running guests, as well
+        as a node without the guest's hook script.
+      - A recovery exchanged the disks of a guest whose volumes Proxmox VE had renumbered
+        since its backup. If two storages named the same ZFS dataset, it renamed the
+        restored volume.
+      - A replication job that is new, or that was disabled, no longer overwrites
+        the volumes that an unfinished recovery keeps on its target. It is postponed
+        until ``recover.yml`` has set them aside.
+      - 'A task with ``ignore_errors: "{{ ansible_check_mode }}"`` no longer drops
+        the preview of all hooks. A preview that ends early makes ``pve_plan_fail``
+        fail.'
+      - A virtual rack or a rehearsal refuses ``RACK_PROXMOX_REPOSITORY`` if its machines
+        come with the stand-in installed, instead of ignoring the official packages.
+        It also refuses the variable for containers with Ceph, in which Proxmox cannot
+        create OSDs.
+      - After ``package_facts`` or ``getent``, the plan and the history no longer
+        take words such as ``Debian`` or ``root`` for secrets.
+      - After a failed run, ``recover.yml`` no longer keeps failing on an HA guest
+        that stays down in the state ``error``.
+      - All playbooks read and configure the cluster on a member with quorum, and
+        name a node that is cut off instead of calling the other nodes offline. If
+        ``site.yml`` cannot reconnect such a node, it postpones the node's changes
+        and applies the rest.
+      - An error no longer says "Nothing was changed" if the run had changed something
+        before.
+      - An iSCSI session only counts as a login in the state ``LOGGED_IN``. The login
+        service keeps trying until then. The next ``site.yml`` updates its program.
+      - 'An item of ``pve_ha_guests`` without ``state`` no longer starts a guest that
+        has ``running: false``. If ``state`` contradicts ``running``, the validation
+        warns, and runs no longer switch the guest back and forth. ``state`` wins,
+        as before.'
+      - If a rebuild took over the lock of a killed run, the changes that the task
+        had made before were missing from its result.
+      - If a recovered guest fails to start, ``recover.yml`` still says which copy
+        it has, and what could not be saved.
+      - Migrations and drains warn if a replicated guest goes to a full storage, or
+        if those of its disks that have no replica there may not fit.
+      - Restores and ``recover.yml`` count the space on thin storage for all guests
+        of a run together. In a recovery, a guest whose backup may not fit stays down
+        until ``pve_recover_guests`` lists it. ``guest_migrate`` warns if local disks
+        may not fit.
+      - Restores, drills and recoveries report it as a change if they start a guest,
+        or resume its replication, after an interrupted restore.
+      - The end of a maintenance also ends HA's maintenance mode if the last HA resource
+        was removed meanwhile. If a lock keeps a guest from starting, the error says
+        how to remove it.
+      - The end of a maintenance warns if the returning guests may not fit on the
+        node's storages together, or if the node lacks something that an HA guest
+        needs.
+      - The error about an MTU that is too large names all layers that need it, and
+        no longer claims that a VLAN without ``mtu`` has 1500.
+      - The examples no longer migrate over corosync's preferred link, put Ceph on
+        it, or use plain LDAP. If you have copied one, follow the new warnings.
+      - The health checks list a guest as down until a recovery has started it, also
+        after a failed restore.
+      - The health checks no longer report a flattened clone or an iSCSI LUN with
+        another number as a lost volume, the snapshot files of a volume chain as unowned,
+        or the snapshot lock of a container during a backup job as stale.
+      - The plan counts the containers of the same run when it chooses nodes for new
+        VMs, as the run does.
+      - The plan names a guest that a killed backup has left locked, or that cannot
+        start or get other HA settings because it is in the HA state ``error``. The
+        run refuses these changes before it makes those of other guests.
+      - The plan no longer offers the removal of a colleague's guest after a forced
+        push of the colleague's branch, or after a later commit if the guest was applied
+        from uncommitted changes.
+      - The plan warns if a guest is to start on a node that lacks its bridge, mapping,
+        snippet or local volume, as after a move by HA.
+      - The preview of a recovery names backup storages that are disabled or limited
+        to the lost node, and a ``next-id`` option that forbids a restore. It no longer
+        promises to rescue an HA guest without any copy.
+      - The properties of datasets take all forms of booleans, and choices in any
+        case. Validation warns of a small size without a unit, and asks for quotes
+        around a user property whose spelling YAML changes.
+      - The record of a recovery is removed with the last hold of a guest, even if
+        its node was released in an earlier run.
+      - The record of a recovery no longer waits for a replication job if HA holds
+        nothing back, or for a node that is the last member.
+      - The removal of a node takes the address of its monitor out of ``mon_host``,
+        also if the monitor has left Ceph's map before. Its preview names the pools
+        that stay degraded, and a refusal names the blocked pools with the command
+        for each.
+      - The stand-in neither starts a guest on a node where its storage is not enabled,
+        nor replicates to such a node.
+      - The time to validate datasets grows with their number, instead of with its
+        square.
+      - The validation no longer crashes on an invalid item of ``pve_ha_guests``,
+        or on a ``vlan_raw_device`` that is no text.
+      - The warning about a tagged management VLAN and the installer is printed once
+        for all hosts.
+      - The warning about slow LACP also finds the bond of an Open vSwitch port that
+        only its bridge lists.
+      - Without an approved plan, a backup server or object gateway that cannot get
+        its updates no longer keeps the nodes from theirs. ``upgrade.yml`` fails on
+        that host's turn.
+      - Without an approved plan, a node looks for updates again after a hook before
+        ``upgrade_node``, so the hook can release a hold. With a plan, the run warns
+        about the updates that it does not install.
+      - '``node_datasets`` no longer destroys or moves a dataset that holds the EFI,
+        TPM or memory state of a VM under a path of the host.'
+      - '``plan.yml`` names a new replication job that Proxmox would refuse, because
+        its guest has no local volume or is created on the target. It also names a
+        new volume on a storage that is disabled, or not available on the guest''s
+        node.'
+      - '``plan.yml`` really ran a task that has ``check_mode: false`` and relies
+        on ``ansible_check_mode`` to do no harm. Such a task now gets a ``?`` line.
+        If the preview does change a host, the history records it, and a refusal no
+        longer denies it.'
+      - '``recover.yml`` and ``node_remove`` wait for the stale RBD watchers of a
+        dead node. In a recovery, a watcher on another node only holds back its own
+        guest.'
+      - '``recover.yml`` brings the storages and guests of a reinstalled node back
+        as soon as Ceph''s data is available, and says that Ceph is still recovering.
+        If that recovery is unfinished, ``site.yml`` says that a refused disk holds
+        the node''s data.'
+      - '``recover.yml`` drops a pending disk or ISO image that the guest''s new node
+        does not have. The guest did not start with it.'
+      - '``recover.yml`` fails at its end if a guest stays down for a reason that
+        may pass, or if old volumes cannot be set aside. It shows the line of each
+        guest first, and names the guests that stay down and the offline nodes that
+        it was not asked about.'
+      - '``recover.yml`` fails if the node on which it works loses its quorum. It
+        could succeed without having ended the recovery.'
+      - '``recover.yml`` fails while a returned node runs guests without their configurations.
+        It only calls a node off if its BMC does, and never advises turning off a
+        node that has quorum.'
+      - '``recover.yml`` prefers a node that has the guest''s hook script and cloud-init
+        snippets. Otherwise, its preview names them, and the guest only starts if
+        ``pve_recover_guests`` lists it.'
+      - '``recover.yml`` reports the removal of a stale lock as a change. A guest
+        of which no copy has survived no longer keeps the record of the loss open.'
+      - '``recover.yml`` rescues a stopped HA guest from a node that has died in maintenance,
+        keeps HA from returning guests too early after a shutdown, and works when
+        only some of the named nodes are back. It deletes old cloud-init drives that
+        would block a migration.'
+      - '``recover.yml`` says so if it has to run again for a node, because one of
+        its guests waits for the recovery of another node.'
+      - '``recover.yml`` takes a node back into a cluster with a QDevice, which votes
+        for the node afterwards. ``site.yml`` sets the QDevice up again if any node
+        is not registered with it.'
+      - '``recover.yml`` with ``pve_recover_remove``, and ``node_remove``, no longer
+        remove a node that has come back during the run. The recovery removed it together
+        with the guests that ran there.'
+      - '``restore.yml``: after a restore had failed, another host could repeat it
+        in the same run. The guest''s replication jobs then stayed disabled.'
+      - '``shutdown.yml`` stops if a node that was off comes back during the run.
+        It succeeded, although that node stayed on with its guests.'
+      - '``upgrade.yml`` gives installed kernel headers the version of their kernel,
+        also if the approved plan does not list them. If a hold, a pin or the repository
+        keeps them back, and the host has DKMS, it stops before the first drain.'
+      - '``upgrade.yml`` never overwrites a plan of ``site.yml``, and ignores such
+        a plan in ``pve_plan_approved``. It also ignores ``pve_plan_fail`` again.
+        To make ``upgrade.yml --check`` fail if there are updates, set ``pve_upgrade_plan_fail``.'
+      - ceph_osd - the plan and the run show a new device class once, together with
+        the old one.
+      - cluster_qdevice - only warns of an offline node in check mode.
+      - cluster_qdevice - starts ``corosync-qdevice`` on all nodes if ``pvecm qdevice
+        setup`` tries that too early and fails.
+      - guest_migrate, node_remove - a running node with the status ``unknown`` is
+        no longer called offline.
+      - node_maintenance - names a stopped or failed ``pve-ha-lrm``, and a cluster
+        without an HA manager, instead of waiting for them.
+      - node_remove - ``recover`` takes the newest replica instead of the one on the
+        module's node, and prefers a node that has the guest's bridges.
+      - pve_preflight - an empty LVM physical volume on a new node no longer counts
+        as the leftover of an interrupted run.
+      - pve_preflight - refuses an OSD disk that ``ceph_osd`` would not wipe despite
+        ``wipe``, before its node joins.
+      - pve_validate - a variable of the nodes on a backup server gets the advice
+        to rename it, not to move it to the nodes.
+      minor_changes:
+      - Design warnings of the validation have IDs, and ``pve_validate_known`` accepts
+        each with a reason. ``docs/design.md`` lists them.
+      - Guests start in the same groups after a shutdown, a restore, a drain and a
+        recovery. Those with the same ``order`` start together, and the next group
+        waits for their longest ``up`` delay.
+      - Hooks have facts. Runs without hooks gather none.
+      - In a clone, ``make official`` installs three QEMU machines from Proxmox's
+        ISO image, deploys a cluster with Ceph, a VM and HA from the default repositories,
+        and tests it. It has not run with the official ISO yet. See ``docs/official.md``.
+      - Migrations, drains and the warnings for HA name a node with another CPU model,
+        if a VM runs with the CPU type ``host`` or ``max``.
+      - Modules that are only parts of the playbooks are marked as internal in their
+        documentation, and left out of the README. They keep working.
+      - New guests, migrations, drains, restores, the recovery and the warnings for
+        HA make the same checks of a node. They prefer a node that has the guest's
+        storages, bridges, VLANs, hardware mappings, snippets and memory, and name
+        what is missing. See ``docs/placement.md``.
+      - One interface of ``node_network``, ``pve_network_interfaces`` or ``pbs_server_interfaces``
+        can be removed with the state ``absent``.
+      - The example ``techops`` is a complete production rack, with VLANs, a backup
+        server and LDAP. ``docs/production-rack.md`` shows its cabling and switch
+        settings. Its EVPN zones and GPUs are now examples in the READMEs of ``pve_sdn``
+        and ``pve_mapping``.
+      - The health check ``corosync-timeout`` warns if a large cluster needs a lower
+        ``token_coefficient``.
+      - The health checks ``low-memory`` and ``oom`` warn about lasting memory pressure
+        and about the kernel's recent kills.
+      - The health checks warn of a missing replica (``replica``), a disabled or overdue
+        replication job (``stale-replica``), a full root volume of a container (``root-volume``),
+        and a missing hook script or cloud-init snippet (``snippet``). Run ``site.yml``
+        to update the health monitor.
+      - The manual lists the supported releases, and compares the collection with
+        three other tools.
+      - The module ``node_info`` has the new group ``private_paths``.
+      - The plan marks the removal of a user from a group, and of a member from an
+        IP set, with ``!``.
+      - The validation proposes ``pve_datacenter_node_dns`` for ``pve_host_dns``,
+        and ``pve_power_bmc`` for a BMC without disks to install on.
+      - The validation warns about LDAP and Active Directory realms without verified
+        TLS, and about one subscription key on several hosts.
+      - The validation warns about a host with another MTU than the rest of its subnet,
+        about jumbo frames on a bond without ``mtu``, and about a VLAN interface that
+        takes a VLAN away from the guests of a bridge.
+      - The validation warns if migrations do not use the network with the purpose
+        ``migration``. The manual explains each purpose.
+      - With HA, the validation warns if all links of corosync use one bond, or if
+        the preferred link shares a network, bond or NIC with Ceph or migrations.
+        Nodes with a single NIC get one warning.
+      - With ``PG_DEGRADED`` in ``pve_ceph_health_accept``, a pool with more copies
+        than hosts is a warning instead of an error, so ``site.yml`` works while a
+        lost node awaits its replacement. The removal of a node prints this edit,
+        and validates the result of its edits.
+      - '``node_recover`` returns ``down`` for each guest, ``unnamed`` with the offline
+        nodes that no recovery has named, and ``unfinished`` if it fails at its end.
+        ``node_info`` has the new group ``strays``.'
+      - '``pve_superseded_commits`` tells a run that its checkout replaces applied
+        commits, such as those of an abandoned branch.'
+      - '``recover.yml`` offers to start a VM without its EFI or TPM state if its
+        backup does not fit.'
+      - '``upgrade.yml`` has its own variables ``pve_upgrade_plan_file``, ``pve_upgrade_plan_approved``
+        and ``pve_upgrade_plan_fail``. ``pve_plan_file`` and ``pve_plan_approved``
+        still save and approve its plans.'
+      - '``verify.yml`` and the health monitor report a guest that runs on a node
+        without its configuration, as after a partition (``stray``). It fails ``verify.yml``.
+        ``site.yml`` and ``upgrade.yml`` only warn.'
+      - ceph_config, pve_ceph - sets Ceph's three full ratios in the OSD map.
+      - ceph_health - ``until=available`` only waits until Ceph serves its data, and
+        warns of the other health checks.
+      - ceph_osd, pve_ceph - ``wipe_fsids`` gives up the disks of an old Ceph cluster,
+        also its DB and WAL devices.
+      - packages - ``networking`` purges the remains of ifupdown, and enables ``networking.service``.
+      - pbs_disk, pbs_server - a ZFS pool takes a ``special`` device.
+      - pbs_server - ``pbs_server_datasets`` manages ZFS datasets on a backup server,
+        before its datastores.
+      - pbs_server - a new server whose Debian kernel has no ZFS is refused before
+        the installation, not after it.
+      - pve_validate - warns about a synced copy that nothing prunes, and about one
+        whose retention ``remove_vanished`` defeats.
+      - pve_validate, pve_ceph - warn about a pool whose device class is on too few
+        hosts, and about too many placement groups.
+      release_summary: "This release is about features that work together. A simulation
+        now plays years of edits, failures and recoveries against the\nplaybooks,
+        and most fixes come from it. Some of them prevent the loss of data after a
+        node has failed.\n\nRead Breaking Changes or ``docs/porting.md``, and run
+        ``validate.yml`` and ``plan.yml`` before ``site.yml``. In particular:\n\n-
+        If the recovery of a node has not ended, update before you migrate guests
+        or upgrade. Release 0.6.0 could overwrite the newer\n  volumes on that node.\n-
+        The preview of a hook could show the content of private files. Check your
+        logs and plan files.\n- A user's groups and the members of an IP set are again
+        exactly what the inventory lists.\n"
+      security_fixes:
+      - After a squash merge or a rebase, a current checkout removes members and objects
+        again. A removal that is held back because the checkout is behind is a line
+        of the plan, fails the run, and names the command that ends this state.
+      - An approval now covers all values of a hook's task that are no secrets, and
+        the plan shows its public SSH keys. A task with a secret or a private file
+        needs a plan of this release.
+      - The ``groups`` of a user and the ``members`` of an IP set are again exactly
+        what the inventory or the task lists, also with ``merged`` and in a direct
+        call of ``user`` or ``firewall_ipset``. Release 0.6.0 kept a right that was
+        granted by hand, and did not count it as drift. If you manage such a list
+        by hand, leave its key out.
+      - The preview no longer evaluates lookups in texts that come from a host, such
+        as the registered result of a task.
+      - The preview of a hook printed the content of private files, and wrote it into
+        the plan file. It now hides every file that other users of the host may not
+        read, values that were read from one, and names that end in ``_pass`` or ``_pw``.
+        If a plan of 0.6.0 showed such a secret, replace it.
+    fragments:
+    - access-and-updates.yml
+    - backup-server-pools.yml
+    - ceph-first-weeks.yml
+    - cluster-recovery.yml
+    - design-warnings.yml
+    - guest-health.yml
+    - guest-placement.yml
+    - hook-preview.yml
+    - manual.yml
+    - memory-health.yml
+    - network-at-boot.yml
+    - network-design.yml
+    - official-iso.yml
+    - plans-and-power.yml
+    - production-rack.yml
+    - recovery-data.yml
+    - release.yml
+    - simulation.yml
+    release_date: '2027-01-06'
