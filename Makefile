@@ -50,20 +50,34 @@ $(STATE)/packages $(STATE)/metal-packages $(STATE)/browser-packages: Makefile
 	fi
 	touch $@
 
-# Debian's build is optimized. One that pyenv has compiled is not.
-PYTHON ?= $(shell /usr/bin/python3 -c 'import ensurepip, tomllib' 2>/dev/null && echo /usr/bin/python3 || echo python3)
+# The tests need this release. Deployments, the demo and rehearsals also run with an older one, such as Debian's.
+TEST_PYTHON := $(file < .python-version)
+# $(call first_python,COMMANDS): the first one that can make a virtualenv
+first_python = $(shell for python in $(1); do $$python -c 'import ensurepip, tomllib' 2>/dev/null && echo $$python && break; done)
+PYTHON ?= $(or $(call first_python,python$(TEST_PYTHON) /usr/bin/python3),python3)
 COLLECTION := $(STATE)/collections/ansible_collections/baremetal/proxmox
 $(VENV)/bin/ansible-playbook: requirements.txt
 	@mkdir -p $(dir $(COLLECTION)) $(HOME)
 	rm -rf $(COLLECTION)
 	ln -s $(CURDIR) $(COLLECTION)
 	echo "Installing Ansible into $(VENV) ..."
-	$(PYTHON) -m venv $(VENV)
+	[ -x $(VENV)/bin/pip ] || $(PYTHON) -m venv $(VENV)
 	$(VENV)/bin/pip install -q --no-compile -r requirements.txt
 	touch $@
 
-$(VENV)/tests: $(VENV)/bin/ansible-playbook tests/requirements.txt tests/requirements-scenario.txt
-	@echo "Installing the test tools ..."
+$(VENV)/scenario: $(VENV)/bin/ansible-playbook tests/requirements-scenario.txt
+	@echo "Installing Molecule and pytest ..."
+	$(VENV)/bin/pip install -q --no-compile -r tests/requirements-scenario.txt
+	touch $@
+
+$(VENV)/tests: $(VENV)/bin/ansible-playbook tests/requirements.txt tests/requirements-scenario.txt .python-version
+	@found=$$($(VENV)/bin/python3 -c 'import sys; print("%d.%d" % sys.version_info[:2])')
+	if ! printf '%s\n' $(TEST_PYTHON) $$found | sort --check=quiet --version-sort; then
+	  echo "make: the tests need Python $(TEST_PYTHON), but $(VENV) has $$found." >&2
+	  echo "Remove that directory, and put python$(TEST_PYTHON) on the PATH or set PYTHON." >&2
+	  exit 1
+	fi
+	echo "Installing the test tools ..."
 	$(VENV)/bin/pip install -q --no-compile -r tests/requirements.txt
 	touch $@
 
@@ -74,8 +88,8 @@ venv: $(VENV)/bin/ansible-playbook ## a virtualenv for real machines: Ansible, i
 tools: $(VENV)/tests ## the same with the test tools
 
 .PHONY: setup
-setup: $(STATE)/packages ## the same with Debian's packages for the rack, as root
-	@$(MAKE) --no-print-directory --silent $(VENV)/tests
+setup: $(STATE)/packages ## what a virtual rack needs, as root: Debian's packages, and the virtualenv with Molecule and pytest
+	@$(MAKE) --no-print-directory --silent $(VENV)/scenario
 
 .PHONY: metal
 metal: setup $(STATE)/metal-packages ## what a rack of QEMU machines needs on top (rack up --backend metal)
@@ -229,11 +243,11 @@ test: tools ## ruff, mypy, the generated files, the quick tests of the plugins a
 	echo "the other playbooks, the inventories, the manual's examples, the rehearsal, and the comparison with Proxmox's answers."
 
 .PHONY: test-all
-test-all: $(if $(BOTH),metal $(STATE)/browser-packages,tools) ## all lint and all tests that need only Python
+test-all: $(if $(BOTH),metal $(STATE)/browser-packages) tools ## all lint and all tests that need only Python
 	@$(call parts,$(if $(BOTH),$(LONG_PARTS)) $(PARTS))
 
 .PHONY: test-long
-test-long: metal $(STATE)/browser-packages ## as root: the Molecule scenarios, tests with a browser, sanity, documentation, build
+test-long: metal $(STATE)/browser-packages tools ## as root: the Molecule scenarios, tests with a browser, sanity, documentation, build
 	@$(if $(BOTH),true,$(call parts,$(LONG_PARTS)))
 
 # Three lanes run side by side, each one part at a time
@@ -306,7 +320,7 @@ simulate: tools ## years of a cluster, from new seeds: [MINUTES=10] [SEED=number
 	$(SIMULATE) --compare $(STATE)/stories.json
 
 .PHONY: unit-system
-unit-system: metal $(STATE)/browser-packages
+unit-system: metal $(STATE)/browser-packages tools
 	@$(PYTEST) -n 0 -m system $(QUICK_TESTS)
 
 SANITY := $(STATE)/sanity/ansible_collections/baremetal/proxmox
@@ -339,13 +353,12 @@ molecule: $(SCENARIOS:%=molecule-%) ## all scenarios, or SCENARIOS=metal
 
 .PHONY: $(SCENARIOS:%=molecule-%)
 molecule-metal: metal
-$(SCENARIOS:%=molecule-%): molecule-%: setup
+$(SCENARIOS:%=molecule-%): molecule-%: setup tools
 	@ANSIBLE_CALLBACK_RESULT_FORMAT=yaml molecule test -s $*
 
 # ---- the tests with another ansible-core
 
-ANSIBLE ?= 2.22
-COMMA := ,
+ANSIBLE ?= 2.17
 OTHER := $(STATE)/ansible-$(ANSIBLE)
 # The oldest Python that this release runs on
 OTHER_PYTHON := $(if $(filter 2.17 2.18 2.19,$(ANSIBLE)),3.11,$(if $(filter 2.20 2.21,$(ANSIBLE)),3.12,3.13))
@@ -353,10 +366,10 @@ $(OTHER)/ready: requirements.txt tests/requirements-scenario.txt | $(STATE)/pack
 	@rm -rf $(OTHER)
 	mkdir -p $(OTHER)/pycache $(OTHER)/collections/ansible_collections/baremetal $(HOME)
 	ln -s $(CURDIR) $(OTHER)/collections/ansible_collections/baremetal/proxmox
-	python=$(PYTHON)
-	if ! $$python -c 'import sys; sys.exit(sys.version_info < ($(subst .,$(COMMA),$(OTHER_PYTHON))))'; then
+	python=$(if $(filter file,$(origin PYTHON)),$(call first_python,python$(OTHER_PYTHON)),$(PYTHON))
+	if [ -z "$$python" ]; then
 	  command -v micromamba > /dev/null ||
-	    { echo "make: ansible-core $(ANSIBLE) needs Python $(OTHER_PYTHON). Set PYTHON, or install micromamba." >&2; exit 1; }
+	    { echo "make: ansible-core $(ANSIBLE) is tested with Python $(OTHER_PYTHON). Set PYTHON, or install micromamba." >&2; exit 1; }
 	  micromamba create -qy -r $(STATE)/mamba -p $(OTHER)/python --override-channels -c conda-forge python=$(OTHER_PYTHON)
 	  python=$(OTHER)/python/bin/python3
 	fi
@@ -404,7 +417,7 @@ test-ansible-scenario:
 
 ACCEPTANCE := python3 tests/acceptance/suite.py --state $(STATE)/acceptance --since='$(SINCE)' $(if $(QEMU),--qemu='$(QEMU)')
 .PHONY: acceptance
-acceptance: metal ## the long tests that have not passed on this code (hours): [FILES='backup site'] [QEMU=0] [SINCE=commit] [AGAIN=1]
+acceptance: metal tools ## the long tests that have not passed on this code (hours): [FILES='backup site'] [QEMU=0] [SINCE=commit] [AGAIN=1]
 	@$(ACCEPTANCE) $(call flag,$(AGAIN),--again) $(FILES)
 
 .PHONY: acceptance-list
@@ -412,11 +425,11 @@ acceptance-list: ## their last results
 	@$(ACCEPTANCE) --list $(FILES)
 
 .PHONY: acceptance-package
-acceptance-package: setup ## the long tests of the stand-in and the rehearsal, with the same options
+acceptance-package: setup tools ## the long tests of the stand-in and the rehearsal, with the same options
 	@$(ACCEPTANCE) --directory rehearsal/long_tests --state $(STATE)/acceptance-package $(call flag,$(AGAIN),--again) $(FILES)
 
 .PHONY: bench
-bench: setup ## how long things take, on one rack
+bench: setup tools ## how long things take, on one rack
 	@python3 tests/bench.py
 	python3 tests/bench_guests.py
 	python3 tests/bench_health.py
