@@ -20,6 +20,7 @@ build_ignore:
   - .github
   - .gitignore
   - .hypothesis
+  - .python-version
   - .rack
   - .yamllint
   - '*.tar.gz'

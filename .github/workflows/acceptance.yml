@@ -33,7 +33,7 @@ jobs:
         name: ${{ fromJSON(needs.files.outputs.names) }}
     # The Makefile installs Debian packages, and the rack needs namespaces, cgroups and loop devices
     container:
-      image: debian:12
+      image: python:3.15-bookworm
       options: --init --privileged --cgroupns=host
       volumes:
         - /dev:/dev
@@ -67,7 +67,7 @@ jobs:
     timeout-minutes: 240
     # The Makefile installs Debian packages, and the rack needs namespaces, cgroups and loop devices
     container:
-      image: debian:12
+      image: python:3.15-bookworm
       options: --init --privileged --cgroupns=host
       volumes:
         - /dev:/dev

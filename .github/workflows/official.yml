@@ -21,7 +21,7 @@ jobs:
           - {name: stand-in, options: STANDIN=1}
     # The Makefile installs Debian packages, and the rack needs KVM and namespaces. The runner has most of its space in /mnt.
     container:
-      image: debian:12
+      image: python:3.15-bookworm
       options: --init --privileged --cgroupns=host
       volumes:
         - /dev:/dev

@@ -24,6 +24,9 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - run: make simulate ${{ matrix.options }}
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -23,6 +23,9 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - run: make --keep-going test-all
 
   make:
@@ -33,13 +36,14 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - {target: test-long, debian: 12}
-          - {target: test-ansible ANSIBLE=2.17, debian: 12}
+          - {target: test-long, image: 'python:3.15-bookworm'}
+          - {target: test-ansible ANSIBLE=2.17, image: 'debian:12'}
+          - {target: test-ansible ANSIBLE=2.19, image: 'debian:12'}
           # needs Python 3.13
-          - {target: test-ansible ANSIBLE=2.22, debian: 13}
+          - {target: test-ansible ANSIBLE=2.22, image: 'debian:13'}
     # The Makefile installs Debian packages, and the rack needs namespaces, cgroups and loop devices
     container:
-      image: debian:${{ matrix.debian }}
+      image: ${{ matrix.image }}
       options: --init --privileged --cgroupns=host
       volumes:
         - /dev:/dev
