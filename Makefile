@@ -324,9 +324,12 @@ unit-system: metal $(STATE)/browser-packages tools
 	@$(PYTEST) -n 0 -m system $(QUICK_TESTS)
 
 SANITY := $(STATE)/sanity/ansible_collections/baremetal/proxmox
+# This release imports the plugins with the hosts' oldest Python, and gets all its tools from PyPI. 2.22 also needs GitHub.
 .PHONY: sanity
-sanity: tools
-sanity test-ansible-sanity:
+sanity:
+	@$(MAKE) --no-print-directory test-ansible-sanity ANSIBLE=2.19
+
+test-ansible-sanity:
 	@rm -rf $(SANITY) && mkdir -p $(SANITY)
 	# what users get; rehearsal/ and tests/ are ruff's
 	{ git ls-files -co --exclude-standard -z ':!rehearsal' ':!tests'; git ls-files -co --exclude-standard -z tests/sanity; } |
@@ -366,10 +369,10 @@ $(OTHER)/ready: requirements.txt tests/requirements-scenario.txt | $(STATE)/pack
 	@rm -rf $(OTHER)
 	mkdir -p $(OTHER)/pycache $(OTHER)/collections/ansible_collections/baremetal $(HOME)
 	ln -s $(CURDIR) $(OTHER)/collections/ansible_collections/baremetal/proxmox
-	python=$(if $(filter file,$(origin PYTHON)),$(call first_python,python$(OTHER_PYTHON)),$(PYTHON))
+	python=$(call first_python,python$(OTHER_PYTHON))
 	if [ -z "$$python" ]; then
 	  command -v micromamba > /dev/null ||
-	    { echo "make: ansible-core $(ANSIBLE) is tested with Python $(OTHER_PYTHON). Set PYTHON, or install micromamba." >&2; exit 1; }
+	    { echo "make: ansible-core $(ANSIBLE) is tested with Python $(OTHER_PYTHON). Install it, or micromamba." >&2; exit 1; }
 	  micromamba create -qy -r $(STATE)/mamba -p $(OTHER)/python --override-channels -c conda-forge python=$(OTHER_PYTHON)
 	  python=$(OTHER)/python/bin/python3
 	fi
