@@ -235,6 +235,7 @@ class Site:
     def start(self, *arguments: str, playbook: str = "site.yml") -> subprocess.Popen[str]:
         environment = {
             **os.environ,
+            **showing_arguments(arguments),
             "RACK_NAME": self.rack.name,
             "ANSIBLE_NOCOLOR": "1",
             "ANSIBLE_STDOUT_CALLBACK": self.callback,

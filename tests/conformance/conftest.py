@@ -17,6 +17,7 @@ sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parents[1] / "rehearsal/sr
 
 import golden  # noqa: E402
 import rig  # noqa: E402
+from known_secrets import no_known_secrets  # noqa: E402, F401
 from remote_tmp import own_remote_tmp  # noqa: E402, F401
 
 _TASKS = {

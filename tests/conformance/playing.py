@@ -13,6 +13,7 @@ from typing import Any
 import forked_playbook
 import rig
 import yaml
+from known_secrets import showing_arguments
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -48,6 +49,7 @@ def run(directory: Path, *words: str, timeout: int = 300, forked: bool = True) -
     arguments = ["--diff", *words]
     environment = {
         **os.environ,
+        **showing_arguments(words),
         "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
         "ANSIBLE_REMOTE_TEMP": str(directory / "remote"),
         "ANSIBLE_NOCOLOR": "1",

@@ -15,6 +15,7 @@ from ansible.module_utils import basic
 from ansible.module_utils.common import warnings
 from ansible.module_utils.testing import patch_module_args
 from ansible.plugins.action import ActionBase
+from known_secrets import WITH_INVOCATION, as_registered
 
 from .clock import CLOCK
 from .collection import load
@@ -194,7 +195,7 @@ def run_module(host, name, arguments, check_mode, environment):
             "gather": [part for part in _GATHERED if part in arguments.get("gather", _GATHERED[:2])],
         }
     arguments = {**arguments, "_ansible_check_mode": check_mode, "_ansible_diff": True, "_ansible_module_name": name}
-    arguments["_ansible_tracebacks_for"] = []
+    arguments |= {"_ansible_tracebacks_for": [], **WITH_INVOCATION}
     main, output = load(f"modules.{name}").main, io.StringIO()
     warnings._global_warnings.clear()
     CLOCK.advance(1)
@@ -207,7 +208,7 @@ def run_module(host, name, arguments, check_mode, environment):
             raise AnsibleConnectionFailure("Shared connection closed") from None
         except Exception:
             return {"failed": True, "msg": traceback.format_exc(-4)}
-    result = json.loads(output.getvalue())
+    result = as_registered(json.loads(output.getvalue()))
     result["warnings"] = [one["event"]["msg"] for one in result.get("warnings", ())]
     result.pop("exception", None)
     if "node" in result and name == "node_info":

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import jinja2
+import known_secrets
 import yaml
 from ansible import constants
 from ansible.errors import AnsibleError
@@ -124,6 +125,7 @@ class Playbook:
         load("plugin_utils.common.checkout")._git.cache_clear()
         Display()._warns.clear()
         Display()._errors.clear()
+        known_secrets.forget()
         with contextlib.redirect_stdout(printed), contextlib.redirect_stderr(printed):
             yield
         self.outcome.shown.append(printed.getvalue())

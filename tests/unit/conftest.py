@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 import site_playbook
+from known_secrets import no_known_secrets  # noqa: F401
 from offline import no_dns  # noqa: F401
 from remote_tmp import own_remote_tmp  # noqa: F401
 

@@ -7,6 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import known_secrets
 import pytest
 from ansible.executor import module_common
 from ansible.inventory.host import Host
@@ -204,3 +205,12 @@ def test_the_text_of_a_warning_object_is_reworded():
     warning = messages.WarningSummary(event=messages.Event(msg="set allow_lockout: true"))
     answer = hints.with_variables("firewall_rule", {}, {"warnings": [warning]})
     assert answer == {"warnings": ["set pve_firewall_allow_lockout: true"]}
+
+
+def test_a_secret_of_one_test_does_not_reach_the_next():
+    secrets = pytest.importorskip("ansible.module_utils.secrets", reason="Ansible keeps no secrets before 2.22")
+    for _ in range(2):
+        secrets.register_secret("approval")
+        assert "approval" not in secrets.mask_secrets("without an approval")
+        known_secrets.forget()
+        assert secrets.mask_secrets("without an approval") == "without an approval"

@@ -13,6 +13,7 @@ from typing import Any
 from ansible.module_utils import basic
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
+from known_secrets import as_registered
 
 Call = tuple[str, str, dict[str, Any], Any]
 
@@ -87,7 +88,7 @@ def run_module(
 
     def leave(failed: bool) -> Callable[..., None]:
         def end(_module: Any, **result: Any) -> None:
-            raise Left({"failed": failed, **result})
+            raise Left({"failed": failed, **as_registered(result)})
 
         return end
 

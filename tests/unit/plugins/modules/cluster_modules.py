@@ -14,6 +14,7 @@ from ansible.module_utils import basic
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import converge
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster
+from known_secrets import as_registered
 
 from ..module_utils.cluster.world import World
 
@@ -34,7 +35,7 @@ def run(
 
     def leave(failed: bool) -> Any:
         def method(_self: Any, **result: Any) -> None:
-            raise Left({"warnings": warnings, **({"failed": True} if failed else {}), **result})
+            raise Left({"warnings": warnings, **({"failed": True} if failed else {}), **as_registered(result)})
 
         return method
 

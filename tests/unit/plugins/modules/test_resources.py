@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -19,6 +20,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import
 from ansible_collections.baremetal.proxmox.plugins.modules import resources
 from ansible_collections.baremetal.proxmox.tests.canaries import canary, found_in
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
+from known_secrets import WITH_INVOCATION, as_registered
 
 from ..module_utils.fake_api import FakeTransport
 
@@ -175,9 +177,10 @@ def test_undefined_variables_are_skipped(api: StandIn, monkeypatch: Any) -> None
 def test_no_secret_is_shown_in_an_error(monkeypatch: Any, capfd: Any, user: Any) -> None:
     monkeypatch.setattr(basic, "has_journal", False, raising=False)
     monkeypatch.setattr("syslog.syslog", print)
-    with patch_module_args({"config": {"user": {"config": [user]}}}), pytest.raises(SystemExit):
+    with patch_module_args({"config": {"user": {"config": [user]}}, **WITH_INVOCATION}), pytest.raises(SystemExit):
         resources.main()
-    output = capfd.readouterr().out
+    printed, _blank, result = capfd.readouterr().out.rstrip().rpartition("\n")
+    output = printed + json.dumps(as_registered(json.loads(result)))
     assert "module_args" in output
     assert found_in(output) == []
 

@@ -20,6 +20,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors
 from ansible_collections.baremetal.proxmox.tests import canaries
 from ansible_collections.baremetal.proxmox.tests.acceptance import secret_places
+from known_secrets import WITH_INVOCATION, as_registered
 
 CONNECTION = {name for name, option in CONNECTION_SPEC.items() if option.get("no_log")}
 """They are the same in all modules: conformance/test_secrets.py logs in with both."""
@@ -96,14 +97,11 @@ def _run(call: canaries.Call, arguments: Mapping[str, Any], monkeypatch: Any, ca
     monkeypatch.setattr("syslog.syslog", lambda *message: logged.append(message))
     # as Ansible itself does, if the task says nothing
     quiet = {"_ansible_no_log": False}
-    # newer releases of ansible-core return the arguments only on request
-    quiet |= {"_ansible_inject_invocation": True} if "inject_invocation" in basic.PASS_VARS else {}
-    with patch_module_args({**connection, **login, **arguments, **quiet}), pytest.raises(SystemExit):
+    with patch_module_args({**connection, **login, **arguments, **quiet, **WITH_INVOCATION}), pytest.raises(SystemExit):
         module.main()
     assert logged == []
     printed, _blank, result = capfd.readouterr().out.rstrip().rpartition("\n")
-    # ansible-core 2.22 tells the controller what to mask, and takes this key out of the result there
-    return printed + json.dumps({key: one for key, one in json.loads(result).items() if key != "_ansible_new_secrets"})
+    return printed + json.dumps(as_registered(json.loads(result)))
 
 
 @pytest.mark.parametrize("call", canaries.CALLS, ids=[call.module for call in canaries.CALLS])

@@ -12,6 +12,7 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.masking import Module, masked
+from known_secrets import WITH_INVOCATION
 
 MASK = "(hidden)"
 
@@ -40,7 +41,7 @@ def test_only_whole_values(secret: str, text: str, expected: str | None) -> None
 
 
 def test_a_module_stays_readable_and_hides_the_value(capsys: pytest.CaptureFixture[str]) -> None:
-    with patch_module_args({"name": "techops1", "password": "techops"}):
+    with patch_module_args({"name": "techops1", "password": "techops", **WITH_INVOCATION}):
         module = Module(argument_spec={"name": {"type": "str"}, "password": {"type": "str", "no_log": True}})
         with pytest.raises(SystemExit):
             module.exit_json(msg="techops1: no quorum", found="techops", nested=[{"text": "pw='techops'"}])
