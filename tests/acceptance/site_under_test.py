@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from known_secrets import showing_arguments
 from pve_rehearsal.rack import processes
 from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import load_spec
