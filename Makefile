@@ -133,7 +133,7 @@ demo-down: setup ## take the demo down
 # ---- the official ISO
 
 .PHONY: official
-official: metal ## install, deploy and test three QEMU machines with Proxmox's ISO, see docs/official.md: [ISO=file] [STANDIN=1]
+official: metal tools ## install, deploy and test three QEMU machines with Proxmox's ISO, see docs/official.md: [ISO=file] [STANDIN=1]
 	@exec python3 -m official --iso="$${ISO-}" --mirror="$${MIRROR-}" $(call flag,$(STANDIN),--stand-in)
 
 .PHONY: official-down

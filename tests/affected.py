@@ -37,7 +37,13 @@ IMPORT_ROOTS = (
 DATA = ("docs", "inventories", "meta", "molecule", "playbooks", "rehearsal", "roles", "tests")
 QUALIFIED = re.compile(r"baremetal\.proxmox\.(\w+)")
 # Every test depends on these
-SETTINGS = {"pyproject.toml", "requirements.txt", "tests/requirements.txt", "tests/requirements-scenario.txt"}
+SETTINGS = {
+    ".python-version",
+    "pyproject.toml",
+    "requirements.txt",
+    "tests/requirements.txt",
+    "tests/requirements-scenario.txt",
+}
 # Through a registry, half of all tests import a file that they never call
 ENOUGH = 40
 
