@@ -25,6 +25,7 @@ PARTS = (
     "tests/unit",
     "rehearsal/src",
     "tests/forked_playbook.py",
+    "tests/known_secrets.py",
     "tests/offline.py",
     "tests/remote_tmp.py",
     "tools",
