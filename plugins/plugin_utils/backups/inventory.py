@@ -22,8 +22,5 @@ def read_storages(
     rows = aliases.of_variable(STORAGES, [one for one in config if isinstance(one, Mapping)])
     names = {str(one["host"]) for one in rows if one.get("host")}
     # hostvars has an undefined value, and no KeyError, for a host that there is not
-    servers = {
-        name: Server.read(name, hostvars[name] if name in hostvars else None)  # noqa: SIM401
-        for name in names
-    }
+    servers = {name: Server.read(name, hostvars[name] if name in hostvars else None) for name in names}
     return [replace(one, decrypt=decrypt) for one in storages(rows, servers, user, cluster)]
