@@ -140,3 +140,18 @@ def test_manager_writes_an_unchanged_status_once_in_its_round(rounds, node, age,
     answered = ha.manager_status()
     assert answered == json.loads(pvefiles.read(ha.STATUS))
     assert (answered["timestamp"] > status["timestamp"]) == written
+
+
+@pytest.mark.parametrize("quorate", [0, 1])
+def test_round_does_nothing_while_no_node_is_online(rounds, node, quorate):
+    """After a join or a boot, the file system lists the nodes before it has entered their group."""
+    connected = pvefiles.read(".members")
+    starting = json.loads(connected)
+    starting["cluster"]["quorate"] = quorate
+    for member in starting["nodelist"].values():
+        member["online"] = 0
+    node.write(".members", json.dumps(starting))
+    ha.turn("pve1")
+    assert ha.manager_status() == {}
+    node.write(".members", connected)
+    assert rounds("vm:310", 2)[-1] == ("started", "started", "pve1", "pve1", True)

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import unquote
 
-from . import daemon, last_reports, migration, paths, pvefiles, schema
+from . import daemon, last_reports, migration, paths, peers, pvefiles, schema
 from .errors import ApiError, Failure
 from .section import OPTIONAL, REQUIRED, SectionConfig, Sections
 from .text import digest, encode_text, split_list, truth
@@ -262,11 +262,10 @@ def manager_status() -> dict[str, Any]:
     has_work = read(RESOURCES).ids or notes["disarm"] or "disarm" in status or status.get("service_status")
     # can_get_active of PVE/HA/CRM.pm
     has_work = has_work or notes["nodes"] or "maintenance" in status.get("node_status", {}).values()
-    if has_work and manager_runs() and pvefiles.quorate():
+    if has_work and manager_runs() and pvefiles.quorate() and (online := peers.online()):
         stored = status
         was = status.get("disarm", {}).get("state")
         nodes = pvefiles.members().get("nodelist") or {paths.node_name(): {"online": 1}}
-        online = sorted(name for name, entry in nodes.items() if entry.get("online"))
         requests = {name: {} for name in status.get("node_request", ())}
         requests |= {name: {"maintenance": 1} for name in notes["nodes"]}
         master, services = status.get("master_node"), _services(notes, online)

@@ -39,7 +39,7 @@ def state(node: str, step: str, section: dict[str, Any]) -> str | None:
 
 def recover(own: str) -> None:
     """Move the file of each service in recovery, whether or not the new node has its volumes. One node does it for all."""
-    if own != peers.online()[0] or not any(map(is_fenced, pvefiles.node_names())):
+    if peers.online()[:1] != [own] or not any(map(is_fenced, pvefiles.node_names())):
         return
     for service, entry in sorted(ha.manager_status().get("service_status", {}).items()):
         if entry["state"] != "recovery":

@@ -20,7 +20,7 @@ _open: dict[str, tuple[float, threading.Thread, dict[str, Any]]] = {}
 
 
 def online() -> list[str]:
-    """The nodes that are online, this one included."""
+    """The nodes that are online, this one included. For a moment after the file system has started, there are none."""
     nodes = pvefiles.members().get("nodelist")
     return sorted(name for name, entry in nodes.items() if entry.get("online")) if nodes else [paths.node_name()]
 
