@@ -1857,6 +1857,8 @@ releases:
         for each.
       - The stand-in neither starts a guest on a node where its storage is not enabled,
         nor replicates to such a node.
+      - The stand-in's ``pve-ha-lrm`` no longer dies now and then after a join or
+        a boot.
       - The time to validate datasets grows with their number, instead of with its
         square.
       - The validation no longer crashes on an invalid item of ``pve_ha_guests``,
@@ -2071,4 +2073,5 @@ releases:
     - recovery-data.yml
     - release.yml
     - simulation.yml
+    - standin-ha.yml
     release_date: '2027-01-06'
