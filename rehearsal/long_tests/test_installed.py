@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 import stat
 import subprocess
+import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -109,7 +110,7 @@ def test_collection_is_without_the_package(user: User) -> None:
     assert not (collection / "rehearsal").exists()
 
 
-def test_scenario_of_a_project(user: User, tmp_path: Path) -> None:
+def test_scenario_of_a_project(tmp_path: Path, tmp_path_factory: pytest.TempPathFactory) -> None:
     """Before the other twin is built."""
     files = project.files(source.pinned(str(ROOT), "HEAD"))
     files["inventory/hosts.yml"] = FILES["inventory/hosts.yml"]
@@ -118,7 +119,9 @@ def test_scenario_of_a_project(user: User, tmp_path: Path) -> None:
     for name, text in files.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
-    owner = User(user.home, tmp_path)
+    owner = User(tmp_path_factory.mktemp("home"), tmp_path)
+    # A project pins the versions of the Python that has written it, which can be newer than Debian's
+    owner.run(sys.executable, "-m", "venv", owner.home / "venv")
     owner.run("pip", "install", "--quiet", "-r", "molecule/requirements.txt")
     owner.run("ansible-galaxy", "collection", "install", "-r", "collections/requirements.yml")
     owner.run("env", f"RACK_STATE={state.state_dir()}", "molecule", "test")
