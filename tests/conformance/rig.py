@@ -21,6 +21,7 @@ from unittest import mock
 from urllib.parse import quote, urlencode
 
 import machine
+import ports
 import selfsigned
 
 STANDIN = Path(__file__).resolve().parents[2] / "rehearsal/src/pve_rehearsal/standin"
@@ -59,7 +60,7 @@ class Rig:
         self.base = base
         self.nodes = NODES if nodes is None else nodes
         self.token = token
-        self.port = _free_port()
+        self.port = ports.reserve(self)
         self.pve = base / "pve"
         self._processes: list[subprocess.Popen[bytes]] = []
         self._make_cluster_files()
@@ -246,9 +247,3 @@ class Rig:
                 code = end.code if isinstance(end.code, int) else 1
         printed.seek(0)
         return printed.read(), code
-
-
-def _free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]

@@ -23,6 +23,7 @@ from typing import Any
 
 import canaries
 import exposure
+import ports
 import pytest
 import rig
 import yaml
@@ -84,9 +85,7 @@ class Servers:
         (place / "version.json").write_text(
             json.dumps({"version": "4.2", "release": "3", "repoid": "0123456789abcdef"})
         )
-        with socket.socket() as probe:
-            probe.bind((PBS, 0))
-            self.backup_port = probe.getsockname()[1]
+        self.backup_port = ports.reserve(self)
         self._environment = {
             **os.environ,
             "PVE_STANDIN_ROOT": str(root),

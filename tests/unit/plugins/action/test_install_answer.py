@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 import exposure
+import ports
 import pytest
 from ansible.errors import AnsibleActionFail
 from ansible_collections.baremetal.proxmox.plugins.action import install_answer as action
@@ -48,10 +49,8 @@ def directory(tmp_path: Path) -> Path:
 
 
 @pytest.fixture
-def offer(directory: Path, image: Path) -> Iterator[Offer]:
-    with socket.socket() as free:
-        free.bind(("", 0))
-        port = free.getsockname()[1]
+def offer(directory: Path, image: Path, request: pytest.FixtureRequest) -> Iterator[Offer]:
+    port = ports.reserve(request)
 
     def offer(host: str = "pve1", **changed: Any) -> str:
         given = {

@@ -12,6 +12,7 @@ import socket
 import subprocess
 from types import SimpleNamespace
 
+import ports
 import pytest
 from ansible.errors import AnsibleActionFail
 from ansible_collections.baremetal.proxmox.plugins.action import install_answer, install_wait
@@ -42,8 +43,7 @@ def run(plugin, arguments, check_mode=False, display=None):
 class Controller:
     def __init__(self, directory):
         self.home, self.directory = directory, directory / "state"
-        with socket.create_server(("", 0)) as first, socket.create_server(("", 0)) as second:
-            self.options = {"port": first.getsockname()[1], "boot_port": second.getsockname()[1]}
+        self.options = {"port": ports.reserve(self), "boot_port": ports.reserve(self)}
         self.options |= {"directory": str(self.directory), "ipxe": str(directory / "loader.efi")}
         self.use_image("first", {})
         self.network_image = self.directory / "network-pve/proxmox.iso"

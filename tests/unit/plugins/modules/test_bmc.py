@@ -131,7 +131,7 @@ def test_a_bmc_that_does_not_answer(run: Run) -> None:
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
         address = f"127.0.0.1:{free.getsockname()[1]}"
-    result = run(address=address)
+        result = run(address=address)
     assert result["msg"].startswith(f"BMC {address} does not answer. Check its address")
 
 
