@@ -28,6 +28,7 @@ ONLY_IF_USED = (
     "tests/inventories/*",
     "tests/official/*",
     "tests/sanity/*",
+    "tests/stored/*",
     "tests/unit/*",
     "tools/*.py",
     "tools/site/*",

@@ -1,0 +1,3 @@
+---
+- name: Test the rack by using it
+  ansible.builtin.import_playbook: baremetal.proxmox.accept

@@ -1,0 +1,3 @@
+---
+- name: Check the machines
+  ansible.builtin.import_playbook: baremetal.proxmox.preflight

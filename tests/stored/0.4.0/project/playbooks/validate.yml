@@ -1,0 +1,3 @@
+---
+- name: Validate the inventory
+  ansible.builtin.import_playbook: baremetal.proxmox.validate

@@ -1,0 +1,3 @@
+---
+- name: Upgrade Ceph
+  ansible.builtin.import_playbook: baremetal.proxmox.ceph_upgrade

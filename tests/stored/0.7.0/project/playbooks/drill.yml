@@ -1,0 +1,3 @@
+---
+- name: Test the backups
+  ansible.builtin.import_playbook: baremetal.proxmox.drill

@@ -1,0 +1,3 @@
+---
+- name: Show who has changed what
+  ansible.builtin.import_playbook: baremetal.proxmox.history

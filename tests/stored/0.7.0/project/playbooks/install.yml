@@ -1,0 +1,3 @@
+---
+- name: Install bare machines
+  ansible.builtin.import_playbook: baremetal.proxmox.install

@@ -1,0 +1,3 @@
+---
+- name: Show what site.yml would do
+  ansible.builtin.import_playbook: baremetal.proxmox.plan

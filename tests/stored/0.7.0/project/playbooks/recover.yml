@@ -1,0 +1,3 @@
+---
+- name: Recover from the loss of a node
+  ansible.builtin.import_playbook: baremetal.proxmox.recover

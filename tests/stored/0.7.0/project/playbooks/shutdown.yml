@@ -1,0 +1,3 @@
+---
+- name: Shut the cluster down
+  ansible.builtin.import_playbook: baremetal.proxmox.shutdown

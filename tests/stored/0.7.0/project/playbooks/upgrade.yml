@@ -1,0 +1,3 @@
+---
+- name: Install updates
+  ansible.builtin.import_playbook: baremetal.proxmox.upgrade
