@@ -20,8 +20,7 @@ description:
   - Imports the ZFS pools in O(allow_import), and extends those in O(allow_extend).
   - With O(take_back_from), brings back the storage that a reinstalled node has left on its other disks.
 notes:
-  - Otherwise, existing pools, volume groups and file systems are not changed, except that log, cache and special devices
-    are added. Special devices cause a warning, unless O(allow_extend) names the pool.
+  - Otherwise, existing pools, volume groups and file systems are not changed, except that log and cache devices are added.
   - A run that imports a pool does not change its disks. The next run compares them.
   - A new disk of a pool that the node boots from also gets the partitions of the other disks, and a boot loader.
   - A disk without partitions, file systems or other signatures counts as empty, even if it has encrypted data without a
@@ -115,8 +114,8 @@ options:
     default: []
   allow_extend:
     description:
-      - Names of ZFS pools that get the additional empty disks in O(config), as further disks of a mirror or as further
-        vdevs.
+      - Names of ZFS pools that get the additional empty disks in O(config), as further disks of a mirror, as further vdevs,
+        or as a special vdev.
       - A new vdev has the level and width of the others. Adding it cannot be undone.
     type: list
     elements: str

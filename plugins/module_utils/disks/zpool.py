@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
@@ -27,6 +28,8 @@ from .zpool_extension import Attachment, Extension, NewVdev
 SECTIONS = {"devices": "", "log": "logs", "cache": "cache", "special": "special"}
 REPLACE = Command(("zpool", "replace"), ("pool", "old", "new"))
 ADD = Command(("zpool", "add"), rest="arguments")
+_NO_BOOT_DISK = "the node boots from this pool, but none of its readable disks has an EFI system partition to copy"
+_BY_HAND = "Follow 'Changing a failed bootable device' in the manual of Proxmox VE"
 
 
 @dataclass(frozen=True)
@@ -79,7 +82,7 @@ def added(pool: FileSystem) -> list[AnyStep]:
 def compare(tree: Mapping[str, Any], disks: Disks, pool: FileSystem) -> Iterator[AnyStep | Finding]:
     """What differs between a pool and its item. C(tree): see node/zfs.py."""
     found = [one for one in members(tree) if not one.leaving]
-    model = boot_disk(tree, disks)
+    model = boot_disk(tree, disks, pool)
     begun = [device for device in pool.devices if model and model.begun(disks.machine, disks.find(device))]
     for option, devices in pool.groups.items():
         own = [one for one in found if one.section == SECTIONS[option]]
@@ -90,13 +93,14 @@ def compare(tree: Mapping[str, Any], disks: Disks, pool: FileSystem) -> Iterator
         elif not own or option == "cache":
             yield from [PoolChange(pool, option, tuple(new))] if new else []
             if option == "special" and "allow_extend" not in pool.consents:
-                problem = f"the run adds {listed(new)} as a special vdev, which cannot be undone"
-                yield replace(pool.finding(option, problem, "The pool is lost if that vdev fails"), warning=True)
+                yield _special_vdev(pool, new)
         elif len(new) > len(unlisted) and pool.mounts == NODE_MOUNTS:
             yield from unusable(disks, pool, option, others)
             if unlisted:
                 problem = f"the list has more disks than the pool, but lacks {listed(one.disk for one in unlisted)}"
                 yield pool.finding(option, problem, "Replace disks and extend the pool in separate runs")
+            elif option == "devices" and _lacks_boot_disk(tree, disks, pool):
+                yield pool.finding(option, _NO_BOOT_DISK, _BY_HAND)
             elif not others:
                 yield from Extension(pool, option, disks, vdevs(tree, SECTIONS[option]), known, model).plan(tree)
         else:
@@ -110,6 +114,16 @@ def compare(tree: Mapping[str, Any], disks: Disks, pool: FileSystem) -> Iterator
                 # they may be meant to extend the pool
                 warning = "allow_extend" not in pool.consents
                 yield from (replace(one, warning=warning) for one in unusable(disks, pool, option, others))
+
+
+def _special_vdev(pool: FileSystem, devices: Sequence[str]) -> Finding:
+    """A backup server has no consent for extending a pool, so there the item is the order."""
+    risk = "The pool is lost if that vdev fails"
+    if pool.mounts != NODE_MOUNTS:
+        problem = f"the run adds {listed(devices)} as a special vdev, which cannot be undone"
+        return replace(pool.finding("special", problem, risk), warning=True)
+    problem = f"the run would add {listed(devices)} as a special vdev, which cannot be undone"
+    return pool.finding("special", problem, f"{risk}. If that is intended, {pool.consent('allow_extend')}")
 
 
 def _match(
@@ -135,17 +149,33 @@ def _holds(disks: Disks, disk: Disk, member: Member) -> bool:
     return not member.missing and disks.real(member.path) in {disk.path, *(one["device"] for one in disk.contents)}
 
 
-def boot_disk(tree: Mapping[str, Any], disks: Disks) -> BootDisk | None:
-    """A disk of the pool that the node boots from, None for other pools."""
-    healthy = [one for one in members(tree) if one.healthy]
-    held = [(disk, one) for one in healthy for disk in disks.all.values() if _holds(disks, disk, one)]
-    return next(filter(None, (BootDisk.of(disk, disks.real(one.path)) for disk, one in held)), None)
+def _readable_disks(tree: Mapping[str, Any], disks: Disks, pool: FileSystem) -> Iterator[tuple[Disk, Member]]:
+    """The healthiest come first. A new disk may have the name of a failed one, but lacks the label of the pool."""
+    for member in sorted(members(tree), key=lambda one: (not one.healthy, one.state != "DEGRADED")):
+        for disk in disks.all.values():
+            if _holds(disks, disk, member) and (member.healthy or pool.on(disk)):
+                yield disk, member
+
+
+def boot_disk(tree: Mapping[str, Any], disks: Disks, pool: FileSystem) -> BootDisk | None:
+    """Return a disk of the pool that the node can boot from, as the model for a new one."""
+    for disk, member in _readable_disks(tree, disks, pool):
+        if model := BootDisk.of(disk, disks.real(member.path)):
+            return model
+    return None
+
+
+def _lacks_boot_disk(tree: Mapping[str, Any], disks: Disks, pool: FileSystem) -> bool:
+    """Return whether the node boots from the pool, and a new disk could not be made bootable."""
+    is_root = re.search(rf"(?m)^{re.escape(pool.name)}(/\S+)? / zfs ", disks.machine.read("/proc/mounts") or "")
+    is_on_boot_disk = any(disk.facts["boot"] for disk, _member in _readable_disks(tree, disks, pool))
+    return bool(is_root or is_on_boot_disk) and boot_disk(tree, disks, pool) is None
 
 
 def _replaced(
     tree: Mapping[str, Any], disks: Disks, pool: FileSystem, option: str, new: Sequence[str], old: Sequence[Member]
 ) -> Iterator[PoolChange | Finding]:
-    model = boot_disk(tree, disks)
+    model = boot_disk(tree, disks, pool)
     for device, member in zip(new, old, strict=False):
         if member.healthy and not pool.replace_healthy:
             hint = "Set replace_healthy: true to replace it"
@@ -154,8 +184,9 @@ def _replaced(
             hint = f"Check 'zpool status {pool.name}'"
             yield pool.finding(option, f"the pool is {tree['state']}, so no disk can be replaced", hint)
         elif problems := list(model.problems(disks.machine, disks.all[disks.real(device)])) if model else []:
-            hint = "Follow 'Changing a failed bootable device' in the manual of Proxmox VE"
-            yield pool.finding(option, f"the node boots from this pool, but {listed(problems)}", hint)
+            yield pool.finding(option, f"the node boots from this pool, but {listed(problems)}", _BY_HAND)
+        elif option == "devices" and _lacks_boot_disk(tree, disks, pool):
+            yield pool.finding(option, _NO_BOOT_DISK, _BY_HAND)
         else:
             yield PoolChange(pool, option, (device,), member, model, disks.find(device))
     for device in new[len(old) :]:

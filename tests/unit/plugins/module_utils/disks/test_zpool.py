@@ -207,7 +207,7 @@ def test_a_new_disk_with_a_wrong_name_is_a_warning():
     assert str(warning).startswith(f"config[tank].devices: {D} is not empty: /dev/sdd1: ZFS, pool tank")
 
 
-def test_log_cache_and_special_devices_are_added():
+def test_log_and_cache_devices_are_added_and_special_ones_to_a_new_pool():
     letters = [f"/dev/disk/by-id/nvme-{letter}" for letter in "KLMST"]
     cache, log1, log2, special1, special2 = letters
     disks = FakeDisks(in_pool(A), in_pool(B), *(new_disk(link) for link in letters))
@@ -218,10 +218,11 @@ def test_log_cache_and_special_devices_are_added():
         f"zpool add tank cache {cache}",
         f"zpool add tank special mirror {special1} {special2}",
     ]
-    assert run(mirror(*members, state="ONLINE"), disks, A, B, **classes) == expected
+    removable = {"log": classes["log"], "cache": classes["cache"]}
+    assert run(mirror(*members, state="ONLINE"), disks, A, B, **removable) == expected[:2]
     present = {"logs": [vdev("mirror-1", vdev(log1), vdev(log2))], "cache": [vdev(cache)]}
     disks.cli.asked.clear()
-    assert run(mirror(*members, state="ONLINE", **present), disks, A, B, **classes) == expected[2:]
+    assert run(mirror(*members, state="ONLINE", **present), disks, A, B, **removable) == []
     # to a new pool
     disks = FakeDisks(disk(A), disk(B), *(new_disk(link) for link in letters))
     assert run(FakeApi(), disks, A, B, **classes) == expected
@@ -273,3 +274,30 @@ def test_health():
         ],
         "spares": [{"disk": "/dev/sdf", "state": "AVAIL", "errors": 0, "reason": None}],
     }
+
+
+@pytest.mark.parametrize("state", ["DEGRADED", "FAULTED"])
+def test_boot_disk_with_errors_is_the_model_for_a_new_one(tmp_path, state):
+    (tmp_path / "etc/kernel").mkdir(parents=True)
+    (tmp_path / "etc/kernel/proxmox-boot-uuids").write_text("AAAA-BBBB\n")
+    ill = vdev(f"{B}-part3", state=state, msg="too many errors")
+    api = mirror(gone("5141213111023", A), ill, vdev(f"{D}{PART}"))
+    commands = run(api, FakeDisks(BOOT, in_pool(D), disk(C), root=tmp_path), C, B, D)
+    assert commands[0] == f"sgdisk --replicate={C} /dev/sdc"
+    assert commands[-2:] == [f"proxmox-boot-tool init {C}-part2", f"zpool replace tank 5141213111023 {C}-part3"]
+
+
+@pytest.mark.parametrize(
+    ("has_flag", "root", "is_refused"),
+    [(True, "", True), (False, "tank/ROOT/pve-1", True), (False, "tank2/ROOT", False)],
+)
+def test_boot_pool_gets_no_disk_without_a_boot_loader(tmp_path, has_flag, root, is_refused):
+    (tmp_path / "proc").mkdir()
+    (tmp_path / "proc/mounts").write_text(f"{root} / zfs rw 0 0\ntank /tank zfs rw 0 0\n")
+    disks = FakeDisks(in_pool(B), disk(C), root=tmp_path)
+    disks.find(B).facts["boot"] = has_flag
+    if is_refused:
+        [problem] = refusal(mirror(GONE, HEALTHY_B), disks, C, B)
+        assert "none of its readable disks has an EFI system partition to copy" in problem
+    else:
+        assert run(mirror(GONE, HEALTHY_B), disks, C, B) == [f"zpool replace tank 5141213111023 {C}"]

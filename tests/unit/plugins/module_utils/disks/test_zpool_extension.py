@@ -138,17 +138,25 @@ def test_special_vdev_grows_with_the_mirror():
     ]
 
 
-@pytest.mark.parametrize(("allowed", "warns"), [((), True), (("other",), True), (("tank",), False)])
-def test_first_special_vdev_warns_without_consent(allowed, warns):
-    """Existing inventories add it without the option."""
+@pytest.mark.parametrize("allowed", [(), ("other",)])
+def test_first_special_vdev_requires_consent(allowed):
     one = item("AB", "mirror", allowed, special=[C, link("D")], log=[link("E")], cache=[link("F")])
-    planned = plan(pool("mirror:AB"), shelf("mirror:AB"), [one])
-    assert [step.option for step in planned.steps] == ["log", "cache", "special"]
-    assert [str(found).replace(link(""), "") for found in planned.warnings] == warns * [
-        "config[tank].special: the run adds C, D as a special vdev, which cannot be undone. The pool is lost if that vdev"
-        " fails"
-    ]
+    problem = refusal(pool("mirror:AB"), shelf("mirror:AB"), one)
+    assert "would add C, D as a special vdev" in problem
+    assert "set pve_storage_allow_extend: [tank]" in problem
     assert plan(FakeApi(), Shelf("", "ABCDEF"), [one]).warnings == []
+
+
+def test_special_vdev_is_added_with_consent():
+    one = item("AB", "mirror", special=[C, link("D")], log=[link("E")], cache=[link("F")])
+    planned = plan(pool("mirror:AB"), shelf("mirror:AB"), [one])
+    assert ([step.option for step in planned.steps], planned.warnings) == (["log", "cache", "special"], [])
+
+
+def test_boot_pool_gets_no_mirror_that_cannot_boot():
+    disks = shelf("A")
+    disks.find(A).facts["boot"] = True
+    assert "has an EFI system partition to copy" in refusal(pool("A"), disks, item("AB", "mirror"))
 
 
 def test_boot_pool_gets_a_bootable_mirror_but_no_vdev(tmp_path):
