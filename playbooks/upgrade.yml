@@ -20,6 +20,10 @@
         tasks_from: members
       when: lookup('baremetal.proxmox.due', 'members.unknown')
 
+    - name: Refuse the plan variables of site.yml
+      baremetal.proxmox.step: {name: upgrade.variables}
+      run_once: true
+
     - name: Lock the cluster
       baremetal.proxmox.cluster_gate:
         state: locked

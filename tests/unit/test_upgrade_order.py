@@ -43,7 +43,7 @@ def upgrade(play: Play, directory: Path, *, node: Any, server: Any, has_hook: bo
         line = {"id": "upgrade.unchanged", "release": "trixie", "old": {}, "new": {}}
         lines = [{**line, "host": "pve1", "role": "node"}, {**line, "host": "pbs1", "role": "backup server"}]
         (directory / "plan.json").write_text(json.dumps(lines))
-        extra["pve_plan_approved"] = str(directory / "plan.json")
+        extra["pve_upgrade_plan_approved"] = str(directory / "plan.json")
     facts = {"__pve_upgrade_found": answer(), "__pve_upgrade_backups": {"skipped": True}}
     plays = [{"hosts": "pve", "gather_facts": False, "tasks": [{"set_fact": facts}]}]
     plays += [one for one in yaml.safe_load((ROOT / "playbooks/upgrade.yml").read_text()) if one["name"] in PLAYS]

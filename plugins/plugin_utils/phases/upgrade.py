@@ -6,13 +6,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Any
 
-from ansible.utils.display import Display
-
+from ...module_utils.core.changes import refuse
 from ...module_utils.core.effects import INTERRUPTS, Change
-from ...module_utils.core.errors import InputError
-from ...module_utils.core.findings import listed
+from ...module_utils.core.findings import Finding, listed
 from ...module_utils.core.grouping import some
 from ..updates import request, saved_plan
 from ..validation.raw import plain
@@ -23,7 +22,8 @@ from .model import Call, Note, Phase, Problem, Work
 PHASE = Phase("upgrade", run_by="playbooks/upgrade.yml")
 SERVER = Phase("server_upgrade", hosts="servers", run_by="playbooks/upgrade.yml")
 _FOUND, _EMPTIED, _DONE = "__pve_upgrade_found", "__pve_upgrade_emptied", "__pve_upgrade_done"
-_SHARED_APPROVAL = "pve_plan_approved"
+# The variables of site.yml and plan.yml, and their counterparts
+_OF_SITE = {"pve_plan_approved": saved_plan.VARIABLE, "pve_plan_file": "pve_upgrade_plan_file"}
 _VARIABLES = {
     saved_plan.NODE: ("pve_upgrade", "pve_host_kernel"),
     saved_plan.SERVER: ("pbs_server_upgrade", "pbs_server_kernel"),
@@ -48,13 +48,12 @@ def found(host: Host) -> Data:
 
 def read_approved(host: Host) -> saved_plan.SavedPlan | None:
     """The artifact comes first: it is what the approver saw, also if the preview was limited by a file."""
+    refuse(list(_find_variables_of_site(host)))
     if saved_plan.ARTIFACT in host.run.variables:
         text = str(plain(host.run.variables[saved_plan.ARTIFACT])).removeprefix(saved_plan.ARTIFACT_PREFIX)
         return saved_plan.SavedPlan.from_text(text, saved_plan.ARTIFACT)
     if (path := _find_path(host, saved_plan.VARIABLE)) is not None:
         return saved_plan.SavedPlan.from_file(path, saved_plan.VARIABLE)
-    if (path := _find_path(host, _SHARED_APPROVAL)) is not None:
-        return _read_shared(path, is_extra=request.is_extra(_SHARED_APPROVAL, host.run.loader))
     return None
 
 
@@ -68,15 +67,21 @@ def _find_path(host: Host, variable: str) -> str | None:
     return None
 
 
-def _read_shared(path: str, *, is_extra: bool) -> saved_plan.SavedPlan | None:
-    """An inventory or a job may name the plan of site.yml for every playbook, which does not hold up an upgrade."""
-    try:
-        return saved_plan.SavedPlan.from_file(path, _SHARED_APPROVAL)
-    except InputError as error:
-        if is_extra and not saved_plan.is_plan_of_site(path):
-            raise
-        Display().warning(f"{error.message} It is left to site.yml, and upgrade.yml goes on without an approval.")
-        return None
+def _find_variables_of_site(host: Host) -> Iterator[Finding]:
+    """Whoever sets one expects an approval or a saved plan, which the upgrade would go without."""
+    for variable, counterpart in _OF_SITE.items():
+        if variable in host.values:
+            yield Finding(
+                variable, "only valid for site.yml and plan.yml", f"For an upgrade, use {counterpart}", host.name
+            )
+
+
+@PHASE.step(reads=True)
+def variables(host: Host) -> Work:
+    """For all hosts, before the cluster is locked."""
+    for name in dict.fromkeys((*host.run.nodes, *host.run.servers)):
+        for finding in _find_variables_of_site(host if name == host.name else host.run.host(name)):
+            yield Problem(f"{finding}.")
 
 
 def _options(host: Host, role: str) -> dict[str, Any]:

@@ -134,27 +134,20 @@ def messages(host: Host) -> list[dict[str, object]]:
     return [{"label": f"{number} of {len(parts)}", "lines": part} for number, part in enumerate(parts, 1)]
 
 
-def _find_file(host: Host) -> str:
-    """In the inventory, the variable of plan.yml is only meant for that playbook."""
-    if path := host.values.get(_FILE):
-        return str(path)
-    return str(host.values.get("pve_plan_file", "")) if request.is_extra("pve_plan_file", host.run.loader) else ""
-
-
 @PHASE.step(reads=True)
 def destination(host: Host) -> Work:
-    """A job may pass the same variables to every playbook."""
-    path = _find_file(host)
+    path = host.values.get(_FILE)
     if path and saved_plan.is_plan_of_site(path):
-        text = f"'{path}' has a plan of site.yml, so the plan of the upgrade is not saved. Set {_FILE} to another file."
-        yield Problem(text) if host.values.get(_FILE) else _warn(text)
+        yield Problem(
+            f"'{path}' has a plan of site.yml, so the plan of the upgrade is not saved. Set {_FILE} to another file."
+        )
     elif path and (names := _list_failed(host.run)):
         yield _warn(f"The plan is not saved, because it would lack {listed(names)}.")
 
 
 @PHASE.step("ansible.builtin.copy", reads=True)
 def file(host: Host) -> Work:
-    path = _find_file(host)
+    path = host.values.get(_FILE)
     if path and not list(destination(host)):
         content = json.dumps(_list_lines(host.run), indent=4, sort_keys=True) + "\n"
         # Ansible would take the directory of the playbook

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tells the variables that were given for this run from those of the inventory, where C(pve_plan_*) is meant for site.yml."""
+"""Tells the variables that were given for this run from those of the inventory."""
 
 from __future__ import annotations
 

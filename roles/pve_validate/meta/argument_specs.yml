@@ -20,13 +20,12 @@ argument_specs:
       pve_plan_file:
         type: str
         description: >-
-          File on the controller to which C(plan.yml) writes its plan as JSON. As an extra variable, it also stands in for
-          C(pve_upgrade_plan_file), unless the file has a plan of C(site.yml).
+          File on the controller to which C(plan.yml) writes its plan as JSON. C(upgrade.yml) refuses it.
       pve_plan_approved:
         type: str
         description: >-
           An approved plan file from C(plan.yml). C(site.yml) stops before its first change if it would do anything that is
-          not in this plan. With a file from C(upgrade.yml --check), it stands in for C(pve_upgrade_plan_approved).
+          not in this plan. C(upgrade.yml) refuses it.
       pve_plan_fail:
         type: bool
         default: false

@@ -72,32 +72,36 @@ def calls(step, own, hosts, **extra):
 
 @pytest.fixture(name="saved")
 def fixture_saved(tmp_path):
-    (copy,) = calls("upgrade_plan.file", "pve1", TEST_CLUSTER, pve_plan_file=f"{tmp_path}/updates.json")
+    (copy,) = calls("upgrade_plan.file", "pve1", TEST_CLUSTER, pve_upgrade_plan_file=f"{tmp_path}/updates.json")
     (tmp_path / "updates.json").write_text(copy["content"])
     return copy["dest"]
 
 
 def test_each_host_gets_its_own_versions(saved):
     for name, step, result in (("pve1", "look", FIRST), ("pve2", "look", SECOND), ("pbs1", "others", SERVER)):
-        (call,) = calls(f"upgrade.{step}", name, {key: {} for key in TEST_CLUSTER}, pve_plan_approved=saved)
+        (call,) = calls(f"upgrade.{step}", name, {key: {} for key in TEST_CLUSTER}, pve_upgrade_plan_approved=saved)
         assert call == {"accept": [], "versions": result["versions"], "unlisted": "keep"}
 
 
-@pytest.mark.parametrize("content", [None, [], [SITE_LINE]])
-def test_variables_of_the_inventory_stay_those_of_site_yml(tmp_path, content, capsys):
-    file = tmp_path / "plan.json"
-    if content is not None:
-        file.write_text(json.dumps(content))
-    variables = {"pve_plan_approved": str(file), "pve_plan_file": str(file), "pve_plan_fail": True}
-    (call,) = calls("upgrade.look", "pve1", {"pve1": variables})
-    assert ("versions" in call, "without an approval" in " ".join(capsys.readouterr().err.split())) == (False, True)
-    previewed = {"pve1": {**TEST_CLUSTER["pve1"], **variables}}
-    assert calls("upgrade_plan.file", "pve1", previewed) == []
-    assert tasks.task(run("pve1", previewed), "upgrade_plan.verdict").problems == []
+@pytest.mark.parametrize("name", ["approved", "file"])
+@pytest.mark.parametrize("value", ["plan.json", ""])
+def test_variables_of_site_yml_are_refused(name, value):
+    given, hint = {f"pve_plan_{name}": value}, f"For an upgrade, use pve_upgrade_plan_{name}"
+    for hosts, extra in (({"pve1": given}, {}), ({"pve1": {}, "pbs1": given}, {}), ({"pve1": {}}, given)):
+        (problem,) = tasks.task(run("pve1", hosts, **extra), "upgrade.variables").problems
+        assert hint in problem
+    with pytest.raises(InputError, match=hint):
+        calls("upgrade.look", "pve1", {"pve1": given})
+
+
+def test_pve_plan_fail_only_causes_a_warning():
+    assert tasks.task(run("pve1", TEST_CLUSTER, pve_plan_fail=True), "upgrade.variables").problems == []
+    task = tasks.task(run("pve1", TEST_CLUSTER, pve_plan_fail=True), "upgrade_plan.verdict")
+    assert (task.problems, "pve_upgrade_plan_fail" in task.calls[0].returns["warnings"][0]) == ([], True)
 
 
 def test_other_host_gets_the_newest_versions_of_its_role(saved):
-    task = tasks.task(run("pve7", {"pve7": {}}, pve_plan_approved=saved), "upgrade.look")
+    task = tasks.task(run("pve7", {"pve7": {}}, pve_upgrade_plan_approved=saved), "upgrade.look")
     packages = {"pve-manager": "9.2.11", "jq": "1.10", "libnew": "1", "ceph": "19"}
     assert task.calls[0].arguments["versions"] == [
         {"release": "trixie", "packages": packages, "previous": {"old": "3"}}
@@ -106,8 +110,8 @@ def test_other_host_gets_the_newest_versions_of_its_role(saved):
 
 
 def test_approval_of_the_nodes_binds_a_host_of_a_role_that_the_plan_lacks(saved):
-    with pytest.raises(InputError, match=r"s3: pve_plan_approved: .* has no object gateway"):
-        calls("upgrade.others", "s3", {"pve1": {"pve_plan_approved": saved}, "s3": {}})
+    with pytest.raises(InputError, match=r"s3: pve_upgrade_plan_approved: .* has no object gateway"):
+        calls("upgrade.others", "s3", {"pve1": {"pve_upgrade_plan_approved": saved}, "s3": {}})
 
 
 @pytest.mark.parametrize(
@@ -148,10 +152,10 @@ def test_interrupted_node_does_not_wait_for_the_downloads_of_others():
 
 def test_kernels_are_removed_on_request_and_as_approved(saved):
     hosts = {"pve1": {}, "pve2": {}}
-    assert calls("upgrade.kernels", "pve1", hosts, pve_plan_approved=saved) == []
+    assert calls("upgrade.kernels", "pve1", hosts, pve_upgrade_plan_approved=saved) == []
     assert calls("upgrade.kernels", "pve1", hosts, pve_upgrade_remove_kernels="true") == [{}]
     for name, only in (("pve1", [KERNEL]), ("pve2", [])):
-        found = calls("upgrade.kernels", name, hosts, pve_upgrade_remove_kernels=True, pve_plan_approved=saved)
+        found = calls("upgrade.kernels", name, hosts, pve_upgrade_remove_kernels=True, pve_upgrade_plan_approved=saved)
         assert found == [{"only": only}]
 
 
@@ -165,46 +169,38 @@ def test_kernels_are_removed_on_request_and_as_approved(saved):
         (lambda text: text.replace('"release"', '"suite"'), "is not a plan of upgrade.yml"),
     ],
 )
-@pytest.mark.parametrize("variable", ["pve_plan_approved", "pve_upgrade_plan_approved"])
-def test_unusable_file_is_refused(saved, tmp_path, content, named, variable):
+def test_unusable_file_is_refused(saved, tmp_path, content, named):
     file = tmp_path / "other.json"
     if content is not None:
         file.write_text(content((tmp_path / "updates.json").read_text()) if callable(content) else content)
-    with pytest.raises(InputError, match=f"{variable}: '{file}'.*{named}"):
-        calls("upgrade.look", "pve1", {"pve1": {}}, **{variable: str(file)})
+    with pytest.raises(InputError, match=f"pve_upgrade_plan_approved: '{file}'.*{named}"):
+        calls("upgrade.look", "pve1", {"pve1": {}}, pve_upgrade_plan_approved=str(file))
 
 
 @pytest.mark.parametrize("content", [[], [SITE_LINE]])
-def test_job_may_pass_the_variables_of_site_yml(tmp_path, content):
+def test_plan_of_site_yml_is_neither_used_nor_overwritten(tmp_path, content):
     file = tmp_path / "plan.json"
     file.write_text(json.dumps(content))
-    job = {"pve_plan_approved": str(file), "pve_plan_file": str(file), "pve_plan_fail": True}
-    assert calls("upgrade.look", "pve1", {"pve1": {}}, **job) == [{"accept": []}]
-    assert calls("upgrade_plan.file", "pve1", TEST_CLUSTER, **job) == []
-    for step in ("destination", "verdict"):
-        task = tasks.task(run("pve1", TEST_CLUSTER, **job), f"upgrade_plan.{step}")
-        assert (task.problems, "pve_upgrade_plan_f" in task.calls[0].returns["warnings"][0]) == ([], True)
     with pytest.raises(InputError, match=r"is not a plan of upgrade\.yml"):
         calls("upgrade.look", "pve1", {"pve1": {}}, pve_upgrade_plan_approved=str(file))
     assert tasks.task(run("pve1", TEST_CLUSTER, pve_upgrade_plan_file=str(file)), "upgrade_plan.destination").problems
 
 
-def test_own_variables_come_first(saved):
+def test_variables_may_be_in_the_inventory_of_the_nodes(saved):
     own = {"pve_upgrade_plan_file": saved, "pve_upgrade_plan_approved": saved}
     hosts = {**TEST_CLUSTER, "pve1": {**TEST_CLUSTER["pve1"], **own}}
-    job = {"pve_plan_file": "site.json", "pve_plan_approved": "site.json"}
-    assert calls("upgrade_plan.file", "pve1", hosts, **job)[0]["dest"] == saved
-    assert calls("upgrade.others", "pbs1", hosts, **job)[0]["versions"] == SERVER["versions"]
+    assert calls("upgrade_plan.file", "pve1", hosts)[0]["dest"] == saved
+    assert calls("upgrade.others", "pbs1", hosts)[0]["versions"] == SERVER["versions"]
 
 
 def test_plan_is_not_saved_without_a_server_that_has_failed(saved):
     hosts = {**TEST_CLUSTER, "pbs1": {"__pve_upgrade_others": {"failed": True}}}
-    assert calls("upgrade_plan.file", "pve1", hosts, pve_plan_file=saved) == []
+    assert calls("upgrade_plan.file", "pve1", hosts, pve_upgrade_plan_file=saved) == []
 
 
 def test_empty_approval_is_not_taken_for_none():
-    with pytest.raises(InputError, match="pve_plan_approved"):
-        calls("upgrade.look", "pve1", {"pve1": {}}, pve_plan_approved="")
+    with pytest.raises(InputError, match="pve_upgrade_plan_approved"):
+        calls("upgrade.look", "pve1", {"pve1": {}}, pve_upgrade_plan_approved="")
 
 
 def test_plans_of_the_two_playbooks_do_not_approve_each_other(saved):
@@ -233,14 +229,14 @@ def test_workflow_installs_what_its_approver_saw(tmp_path):
     facts = {"__pve_upgrade_found": f"{{{{ lookup('file', '{tmp_path}/found.json') | from_json }}}}"}
     plays = yaml.safe_load((ROOT / "playbooks/upgrade.yml").read_text())
     (fixing,) = (play for play in plays if play["name"] == "Fix the versions")
-    variables = {**WORKFLOW, "pve_plan_file": f"{tmp_path}/updates.json"}
+    variables = {**WORKFLOW, "pve_upgrade_plan_file": f"{tmp_path}/updates.json"}
     job = launch(tmp_path, [{**fixing, "become": False, "pre_tasks": [{"set_fact": facts}]}], variables, "--check")
     assert job.code == 0, job.output
     shown = ["upgrade.yml would change pve1, pve2.", *(f"{name} 1.1 → 1.10" for name in packages)]
     places = [job.output.index(text) for text in shown]
     assert places == sorted(places)
     for given in (
-        {**handed_over(job.artifacts), "pve_plan_approved": "older.json"},
-        {"pve_plan_approved": variables["pve_plan_file"]},
+        {**handed_over(job.artifacts), "pve_upgrade_plan_approved": "older.json"},
+        {"pve_upgrade_plan_approved": variables["pve_upgrade_plan_file"]},
     ):
         assert calls("upgrade.look", "pve2", {"pve2": {}}, **given)[0]["versions"] == found["versions"]
