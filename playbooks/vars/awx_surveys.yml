@@ -101,7 +101,7 @@ awx_surveys:
         type: text
       - question_name: pve_restore_replace
         question_description: Existing guests that may be replaced, each by VMID and name, such as 110 web. The current
-          data of these guests is lost. Without an answer, the inventory decides.
+          data of these guests is lost. Only valid as an extra variable. Without an answer, the inventory decides.
         variable: pve_restore_replace
         required: false
         type: text
@@ -130,7 +130,7 @@ awx_surveys:
         type: text
       - question_name: pve_restore_replace
         question_description: Existing guests that may be replaced, each by VMID and name, such as 110 web. The current
-          data of these guests is lost. Without an answer, the inventory decides.
+          data of these guests is lost. Only valid as an extra variable. Without an answer, the inventory decides.
         variable: pve_restore_replace
         required: false
         type: text
@@ -144,7 +144,7 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_recover_confirm
-        question_description: The same nodes again. Without this, nothing is changed.
+        question_description: The same nodes again, as an extra variable. Without this, nothing is changed.
         variable: pve_recover_confirm
         required: false
         type: text
@@ -177,8 +177,8 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_accept_confirm
-        question_description: The name of the cluster. Setting it enables the failure stage, which takes links down and
-          resets a node. Without an answer, the inventory decides.
+        question_description: The name of the cluster, as an extra variable. Setting it enables the failure stage, which
+          takes links down and resets a node. Without an answer, the inventory decides.
         variable: pve_accept_confirm
         required: false
         type: text

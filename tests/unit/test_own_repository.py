@@ -43,7 +43,7 @@ def write(top, files):
         (top / name).write_text(text)
 
 
-def test_settings_that_do_not_arrive_get_a_warning(tmp_path):
+def test_settings_that_do_not_arrive_are_reported(tmp_path):
     write(tmp_path, FILES)
     done = subprocess.run(
         ["ansible-playbook", "-i", "inventory", "plays/all.yml"],
@@ -54,7 +54,7 @@ def test_settings_that_do_not_arrive_get_a_warning(tmp_path):
         text=True,
         check=False,
     )
-    assert done.returncode == 0, done.stderr
+    assert done.returncode == 2, done.stderr
     warnings = " ".join(done.stderr.replace(f"{tmp_path}/", "").split())
     expected = [
         "host_vars/oak.yml: ignored by the playbooks of the collection",
@@ -64,7 +64,7 @@ def test_settings_that_do_not_arrive_get_a_warning(tmp_path):
         "hooks/own.yml needs the role `exporter`, which is not in roles_path",
     ]
     assert [one for one in expected if one not in warnings] == []
-    assert warnings.count("[WARNING]") == len(expected), warnings
+    assert warnings.count("[WARNING]") == len(expected) - 1, warnings
 
 
 @pytest.mark.parametrize("inventory", ["hosts", "job/hosts"])

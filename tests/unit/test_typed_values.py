@@ -243,8 +243,8 @@ def test_little_memory_is_a_warning(validated):
 
 
 def test_a_single_phase_needs_no_complete_inventory(validated, tmp_path):
-    verdict = validated("pve_my_result: 1\npve_host_timezone: '{{ later }}'", partial=True)
-    assert (verdict.errors, len(verdict.warnings)) == ([], 2)
+    verdict = validated("my_result: 1\npve_host_timezone: '{{ later }}'", partial=True)
+    assert (verdict.errors, len(verdict.warnings)) == ([], 1)
     (tmp_path / "backup.ini").write_text("[pbs]\nbackup1 ansible_host=192.0.2.31 pbs_server_packages=mc,vim\n")
     assert judge(tmp_path / "backup.ini", partial=True).errors == []
 

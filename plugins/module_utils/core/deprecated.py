@@ -13,14 +13,20 @@ import re
 
 from .findings import Finding
 
-# The role defaults of the new names fall back to the old ones
 VARIABLES = {
     "pve_ceph_config": "pve_ceph_settings",
     "pve_mapping_config": "pve_mapping_resources",
     "pve_storage_config": "pve_storage_definitions",
 }
 # Their role defaults only exist so that an inventory can refer to them. Unless it sets one, it counts as not set.
-ONLY_FOR_REFERENCES = (*VARIABLES, "pbs_server_packages", "pve_ceph_release", "pve_ha_watchdog", "pve_host_packages")
+ONLY_FOR_REFERENCES = (
+    *VARIABLES,
+    *VARIABLES.values(),
+    *("pbs_server_packages", "pve_ceph_release", "pve_ha_watchdog", "pve_host_packages"),
+    *("pve_ceph_crush_rules", "pve_ceph_pools", "pve_ceph_filesystems", "pve_ceph_rgw_users", "pve_ceph_rgw_buckets"),
+    *("pve_guests", "pve_guest_vms", "pve_guest_containers"),
+    *("pve_guest_images", "pve_guest_snippets", "pve_guest_firewalls"),
+)
 # What a run leaves behind, as variables or as artifacts that AWX passes to the next job
 RESULTS = {
     "pbs_server_tokens_made": "pbs_server_result",

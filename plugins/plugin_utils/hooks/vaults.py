@@ -13,6 +13,8 @@ from ansible import template
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import is_encrypted
 
+from ..validation.raw import leaves
+
 
 def is_vault(path: str) -> bool:
     try:
@@ -39,24 +41,16 @@ def vaulted_variables(variables: Mapping[str, Any], loader: DataLoader) -> dict[
 
 def texts_in(value: object) -> Iterator[str]:
     """Yield the texts and numbers at any depth. An encrypted value stays closed."""
-    if isinstance(value, Mapping):
-        value = list(value.values())
-    if isinstance(value, (list, tuple)):
-        for item in value:
-            yield from texts_in(item)
-    elif isinstance(value, (str, int)) and not isinstance(value, bool):
-        yield str(value)
+    for one in leaves(value):
+        if isinstance(one, (str, int)) and not isinstance(one, bool):
+            yield str(one)
 
 
 def templates_in(value: object) -> Iterator[str]:
     """Yield the texts that Ansible would template. Those that come from a host are none."""
-    if isinstance(value, Mapping):
-        value = list(value.values())
-    if isinstance(value, (list, tuple)):
-        for item in value:
-            yield from templates_in(item)
-    elif isinstance(value, str) and _is_trusted(value):
-        yield value
+    for one in leaves(value):
+        if isinstance(one, str) and _is_trusted(one):
+            yield one
 
 
 def _is_trusted(text: str) -> bool:

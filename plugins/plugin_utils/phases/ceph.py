@@ -121,7 +121,7 @@ def manager(host: Host) -> Work:
 
 @PHASE.step("ceph_config", once=True, delegates=True, anywhere=True, leaf=True)
 def settings(host: Host) -> Work:
-    if config := [*host.values["pve_ceph_settings"], *host.values.absent("pve_ceph_settings")]:
+    if config := [*host.values.get("pve_ceph_settings", ()), *host.values.absent("pve_ceph_settings")]:
         yield from administered(host, {"config": config})
 
 

@@ -75,7 +75,7 @@ def shared(host: Host) -> Work:
 @PHASE.step("resources", once=True, delegates=True, anywhere=True, leaf=True, after=["gateways.gateway"])
 def buckets(host: Host) -> Work:
     if wanted(host):
-        config = {f"ceph_rgw_{kind}": {"config": host.values[f"pve_ceph_rgw_{kind}s"]} for kind in ("user", "bucket")}
+        config = {f"ceph_rgw_{kind}": host.values.pick(config=f"pve_ceph_rgw_{kind}s") for kind in ("user", "bucket")}
         yield from administered(host, {"config": removals.added(host, config)})
 
 

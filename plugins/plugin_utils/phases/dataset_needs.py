@@ -48,7 +48,7 @@ def _list_bind_mounts(host: Host) -> Iterator[Data]:
     if host.values["pve_guest_state"] == "deleted" or selection.active(host):
         return
     found, name = guest.items(host), host.values["pve_host_name"]
-    for container in (*found.first["container"], *found.late["container"], *host.values["pve_guest_containers"]):
+    for container in (*found.first["container"], *found.late["container"], *guest.listed_as(host, "container")):
         if container.get("state") == "absent" or not container.get("vmid"):
             continue
         is_here = container.get("node") == name or host.run.nodes == [host.name]

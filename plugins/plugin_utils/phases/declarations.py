@@ -27,6 +27,13 @@ def variable_of(kind: str) -> str:
     return KINDS[kind].variable or PLACEMENT
 
 
+def is_set(host: Host, kind: str) -> bool:
+    """Return whether the inventory sets a list that can declare such objects, if only an empty one."""
+    if kind in (*GUESTS, "guest_firewall") and "pve_guests" in host.values:
+        return True
+    return variable_of(kind) in host.values
+
+
 def _state_variable(kind: str) -> str | None:
     return "pve_ha_state" if kind in _PLACEMENTS else KINDS[kind].state_variable
 
@@ -34,7 +41,7 @@ def _state_variable(kind: str) -> str | None:
 def sweeping_state(host: Host, kind: str) -> str | None:
     """Return the setting that would remove all unlisted objects as soon as their list is set."""
     variable = _state_variable(kind)
-    if not variable or variable_of(kind) in host.values:
+    if not variable or is_set(host, kind):
         return None
     state = host.values.get(variable)
     sweeps = state == "overridden" or (state == "replaced" and issubclass(KINDS[kind], OrderedList))
@@ -44,7 +51,7 @@ def sweeping_state(host: Host, kind: str) -> str | None:
 def state_of(host: Host, kind: str) -> str:
     """A list that is not set is not managed, whatever its state."""
     variable = _state_variable(kind)
-    if variable and variable_of(kind) in host.values:
+    if variable and is_set(host, kind):
         return str(host.values.get(variable, "merged"))
     return "merged"
 

@@ -40,7 +40,7 @@ def _reserved(host: Host) -> dict[str, str | None] | None:
     found = host.result(_RESERVED).get("addresses")
     if found is None:
         return None
-    return {**dict.fromkeys(str(one.get("name")) for one in host.values["pve_guests"]), **found}
+    return {**dict.fromkeys(str(one.get("name")) for one in host.values.get("pve_guests", ())), **found}
 
 
 def _wanted(host: Host) -> Wanted:
@@ -55,7 +55,7 @@ def _wanted(host: Host) -> Wanted:
         addresses=_reserved(host) if "pve_guest_netbox" in values else {},
     )
     return Wanted(
-        guests=values["pve_guests"],
+        guests=values.get("pve_guests", ()),
         site=site,
         state=values.get("pve_guest_state", "merged"),
         firewalls=values.get("pve_guest_firewalls", ()),
@@ -72,8 +72,18 @@ def _all_items(host: Host, ready: Collection[int] | None = None) -> Stages:
     return stages(_wanted(host), made.get("modules", {}).get("vm", {}).get("created", []), ready)
 
 
+def listed_as(host: Host, kind: str) -> list[Data]:
+    """Return the items of pve_guest_vms or pve_guest_containers."""
+    return list(host.values.get(f"pve_guest_{kind}s", ()))
+
+
+def manages(host: Host, kind: str) -> bool:
+    """Return whether the inventory sets a list that can have guests of this kind, if only an empty one."""
+    return "pve_guests" in host.values or f"pve_guest_{kind}s" in host.values
+
+
 def _listed(host: Host) -> list[Data]:
-    return [item for kind in KINDS for item in host.values[f"pve_guest_{kind}s"]]
+    return [item for kind in KINDS for item in listed_as(host, kind)]
 
 
 @cached
@@ -124,7 +134,7 @@ def declared(host: Host) -> list[Data]:
     return [
         item
         for kind in KINDS
-        for item in (*found.first[kind], *found.late[kind], *host.values[f"pve_guest_{kind}s"])
+        for item in (*found.first[kind], *found.late[kind], *listed_as(host, kind))
         if item.get("state") != "absent"
     ]
 
@@ -170,7 +180,7 @@ def _limited_state(host: Host) -> dict[str, str]:
 def _files(host: Host, found: Stages) -> Data:
     """Without the state: it says what happens to guests, and the list of images is never complete."""
     images = _wanted(host).site.downloads([*found.first["vm"], *found.late["vm"]])
-    snippets = host.values["pve_guest_snippets"]
+    snippets = host.values.get("pve_guest_snippets", [])
     if selection.active(host):
         used = used_files([*found.guests, *_limit(host).among(_listed(host))])
         images = [one for one in images if image_volume(one) in used]
@@ -199,7 +209,7 @@ def modules(host: Host) -> Data:
     how |= _skipping(host) | _rebuilding(host) | ignored_volumes(host) | _limited_state(host)
     guests = {
         kind: {
-            "config": _with_ha(host, [*found.first[kind], *_limit(host).among(values[f"pve_guest_{kind}s"])]),
+            "config": _with_ha(host, [*found.first[kind], *_limit(host).among(listed_as(host, kind))]),
             # the phase templates creates them
             "keep": [str(one["vmid"]) for one in found.late[kind]],
             **_written_as(found, kind),
@@ -207,6 +217,10 @@ def modules(host: Host) -> Data:
         }
         for kind in KINDS
     }
+    for kind in KINDS:
+        if not manages(host, kind):
+            # overridden would take every guest for unlisted
+            guests[kind]["state"] = "merged"
     return {**_files(host, found), **guests, **_firewalls(host, found.first)}
 
 
@@ -218,7 +232,7 @@ def _written_as(found: Stages, kind: str) -> Data:
 
 def _firewalls(host: Host, found: Data) -> Data:
     """Guests without a listed firewall cost no API call. One that is to be removed needs none."""
-    gone = removed(one for kind in KINDS for one in host.values[f"pve_guest_{kind}s"])
+    gone = removed(_listed(host))
     config = [one for one in found.get(FIREWALL, ()) if vmid_of(one) not in gone]
     return {FIREWALL: {"config": config, "state": host.values["pve_guest_firewall_state"]}} if config else {}
 
@@ -228,7 +242,7 @@ def _netbox(host: Host) -> Data:
 
 
 def survey(host: Host) -> Work:
-    if "pve_guest_netbox" in host.values:
+    if "pve_guest_netbox" in host.values and "pve_guests" in host.values:
         names = {"defaults": "pve_guest_defaults", "state": "pve_guest_state", "allow_remove": "pve_guest_remove"}
         options = {**_netbox(host), **host.values.pick(guests="pve_guests", networks="pve_networks", **names)}
         if selection.active(host):
@@ -264,7 +278,7 @@ def grant(host: Host) -> Work:
     if host.values["pve_guest_state"] == "deleted":
         return
     found = items(host)
-    listed = _limit(host).among(host.values["pve_guest_containers"])
+    listed = _limit(host).among(listed_as(host, "container"))
     id_maps = []
     for container in (*found.first["container"], *found.late["container"], *listed):
         if container.get("state") != "absent":

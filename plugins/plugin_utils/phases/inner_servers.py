@@ -22,7 +22,7 @@ def entry_of(run: Run, server: str) -> Entry | None:
     if server in run.nodes or not run.nodes:
         return None
     node = run.host(run.nodes[0])
-    if not node.values["pve_guests"] or node.values["pve_guest_state"] == "deleted":
+    if not node.values.get("pve_guests") or node.values["pve_guest_state"] == "deleted":
         return None
     return guest.items(node).by_address.get(run.host(server).values["pbs_server_address"])
 

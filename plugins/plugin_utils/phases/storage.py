@@ -35,7 +35,8 @@ def elsewhere(host: Host) -> Iterator[str]:
 def defined_elsewhere(host: Host) -> Iterator[str]:
     values = host.values
     local = [one for name in {host.name, *host.run.nodes} for one in host.run.host(name).values["pve_storage_local"]]
-    yield from sorted(one["name"] for one in (*values["pve_ceph_pools"], *values["pve_ceph_filesystems"], *local))
+    on_ceph = [*values.get("pve_ceph_pools", ()), *values.get("pve_ceph_filesystems", ())]
+    yield from sorted(one["name"] for one in (*on_ceph, *local))
     yield from (one["name"] for one in values["pve_storage_shared"])
     for variable in ("pve_ceph_external", "pve_backup_storages"):
         yield from (one["storage"] for one in values.get(variable, ()) if one.get("storage"))

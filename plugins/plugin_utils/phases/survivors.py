@@ -23,8 +23,8 @@ _FOUND = "__pve_survivors"
 @cached
 def guests(host: Host) -> list[Listed]:
     """Those of the inventory."""
-    found, values = guest.items(host), host.values
-    items = {kind: [*found.first[kind], *found.late[kind], *values[f"pve_guest_{kind}s"]] for kind in guest.KINDS}
+    found = guest.items(host)
+    items = {kind: [*found.first[kind], *found.late[kind], *guest.listed_as(host, kind)] for kind in guest.KINDS}
     return list({one.vmid: one for one in listed(items)}.values())
 
 

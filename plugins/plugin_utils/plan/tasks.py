@@ -12,11 +12,13 @@ from dataclasses import dataclass
 from ansible.errors import AnsibleLookupError
 from ansible.parsing.dataloader import DataLoader
 
+from ...module_utils.core.changes import refuse
 from ...module_utils.core.errors import InputError, ProxmoxError
 from ...module_utils.core.findings import missing
 from ..phases import registry, selection
 from ..phases.context import Data, Run
 from ..phases.model import Call, Note, Phase, Problem, Step
+from ..validation.removed import find_removed
 from . import approval, catalog, comparison
 from .schedule import SITE, Schedule
 
@@ -44,7 +46,13 @@ def _is_left_out(run: Run, phase: Phase) -> bool:
     return of_site and bool(run.variables.get(SITE) or phase.title == "hooks")
 
 
+def _refuse_removed_variables(run: Run) -> None:
+    """A role in the user's own playbook runs without the validation of the inventory."""
+    refuse(list(find_removed(run.own.name, run.variables)))
+
+
 def task(run: Run, name: str) -> Task:
+    _refuse_removed_variables(run)
     steps = catalog.load_for(name).steps
     if name not in steps:
         raise InputError(missing("step", name, steps))
@@ -78,6 +86,7 @@ def task(run: Run, name: str) -> Task:
 
 def decided(run: Run, name: str) -> object:
     """Whether a phase runs, the items of a step's calls, or the value of a decision."""
+    _refuse_removed_variables(run)
     schedule, known = Schedule(run), catalog.load_for(name)
     if name in known.phases:
         if _is_left_out(run, known.phases[name]):

@@ -18,6 +18,7 @@ import yaml
 from ansible import context
 
 from .files import compose
+from .raw import survey
 from .specs import nullable
 
 _UNSAFE = "!unsafe"
@@ -29,6 +30,8 @@ def as_typed(name: str, option: Mapping[str, object], value: object) -> object:
         if not argument.startswith("@"):
             continue
         node = _variables(argument[1:]).get(name)
+        if node is not None:
+            survey(value)
         value = _restored(node, value)
         if node is not None and node.tag == _UNSAFE and value == "":
             return _unanswered(option)

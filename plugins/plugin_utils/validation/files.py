@@ -137,16 +137,12 @@ def unreadable(sources: Iterable[str]) -> Iterator[Finding]:
                 yield Finding("", problem, hint, host=f"{file}, line {line + 1}")
 
 
-def _braces(node: yaml.Node | None) -> tuple[int, str] | None:
+def _braces(root: yaml.Node | None) -> tuple[int, str] | None:
     """A template without quotes, which is a dictionary as the key of another one."""
-    if isinstance(node, yaml.MappingNode):
-        for key, value in node.value:
+    for _path, node, _ours in _walk(root, None):
+        for key, _value in node.value if isinstance(node, yaml.MappingNode) else ():
             if isinstance(key, yaml.MappingNode):
                 return key.start_mark.line, "a dictionary as a key"
-            if found := _braces(value):
-                return found
-    elif isinstance(node, yaml.SequenceNode):
-        return next(filter(None, map(_braces, node.value)), None)
     return None
 
 

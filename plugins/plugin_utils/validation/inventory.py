@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, TypeVar
 
@@ -16,6 +16,7 @@ from ...module_utils.resources.all import RESOURCES
 from ..common.findings import Place, looks_secret
 from . import lae, presence
 from .proposals import proposal
+from .removed import REMOVED, find_removed
 from .specs import Specs
 from .values import Shared, Values, without_secrets
 
@@ -151,16 +152,19 @@ def other_names() -> dict[str, str]:
     return {**lae.COUNTERPARTS, **{peer: one.variable for one in RESOURCES for peer in one.peers if one.variable}}
 
 
-def unknown_variables(name: str, variables: Iterable[str], specs: Specs, prefixes: Sequence[str]) -> Iterator[Finding]:
+def unknown_variables(
+    name: str, variables: Collection[str], specs: Specs, prefixes: Sequence[str]
+) -> Iterator[Finding]:
     """Variables with a prefix of the collection that no role reads."""
     others = other_names()
-    known = {*specs.options, *deprecated.VARIABLES, *deprecated.RESULTS, *deprecated.RESULTS.values()}
+    known = {*specs.options, *deprecated.VARIABLES, *deprecated.RESULTS, *deprecated.RESULTS.values(), *REMOVED}
+    yield from find_removed(name, variables)
     for variable in variables:
         if variable in others:
-            yield Finding(variable, f"unknown variable (did you mean `{others[variable]}`?)", host=name, pending=True)
+            yield Finding(variable, f"unknown variable (did you mean `{others[variable]}`?)", host=name)
         elif hint := lae.WITHOUT_COUNTERPART.get(variable):
-            yield Finding(variable, "unknown variable, of lae.proxmox", hint, host=name, pending=True)
+            yield Finding(variable, "unknown variable, of lae.proxmox", hint, host=name)
         elif variable.startswith(tuple(prefixes)) and variable not in known:
-            yield Finding(variable, f"unknown variable{proposal(variable, specs.options)}", host=name, pending=True)
+            yield Finding(variable, f"unknown variable{proposal(variable, specs.options)}", host=name)
         elif variable not in known and (meant := variable.lower().replace("-", "_")) in specs.options:
             yield Finding(variable, f"ignored (did you mean `{meant}`?)", host=name, warning=True)

@@ -21,6 +21,7 @@ from ...module_utils.core.deprecated import VARIABLES
 from ...module_utils.core.findings import Finding
 from . import ini
 from .files import compose, directories, read_text
+from .raw import leaves
 from .values import SPECS
 
 Variables = Mapping[str, Mapping[str, Any]]
@@ -186,5 +187,6 @@ def _serves(variable: str, own: Mapping[str, Any]) -> bool:
         return True
     if variable == "pve_networks" and "pbs_server_interfaces" in own:
         return True
-    others = (value for name, value in own.items() if name.startswith("pbs_") and name != variable)
-    return any(re.search(rf"{{{{[^}}]*\b{variable}\b", repr(value)) for value in others)
+    others = [value for name, value in own.items() if name.startswith("pbs_") and name != variable]
+    texts = (one for one in leaves(others) if isinstance(one, str))
+    return any(re.search(rf"{{{{[^}}]*\b{variable}\b", text) for text in texts)

@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator, Mapping
+import re
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -20,6 +21,9 @@ from ..common.findings import looks_secret
 MOST_ITEMS, MOST_VALUES, DEEPEST = 50_000, 2_000_000, 32
 # Ansible's types of a single encrypted value, up to 2.18 and from 2.19 on
 _VAULTED = frozenset({"AnsibleVaultEncryptedUnicode", "EncryptedString"})
+_WORD = re.compile(r"\w+")
+# They hold all other variables
+_OF_ANSIBLE = ("vars", "hostvars")
 
 
 @dataclass
@@ -29,39 +33,81 @@ class Survey:
     templates: dict[str, None] = field(default_factory=dict)
     vaulted: bool = False
     size: int = 0
+    most_items: int = 0
+    is_too_deep: bool = False
 
 
 def survey(value: object) -> Survey:
     """Raises C(Invalid) beyond the limits, which a few lines of YAML aliases can exceed."""
-    found, level = Survey(), [value]
+    found = _measure(value)
+    if found.most_items > MOST_ITEMS:
+        raise Invalid(f"{found.most_items} items exceed the limit of {MOST_ITEMS}")
+    if found.size > MOST_VALUES:
+        raise Invalid(f"exceeds the limit of {MOST_VALUES} values")
+    if found.is_too_deep:
+        raise Invalid(f"exceeds the limit of {DEEPEST} levels of nesting")
+    return found
+
+
+def _measure(value: object) -> Survey:
+    """A part that YAML aliases repeat counts each time, but is only visited once on each level."""
+    found = Survey()
+    # lists and dictionaries, and how often each occurs
+    level: list[tuple[Iterable[object], int]] = [([value], 1)]
     for _depth in range(DEEPEST + 1):
-        below: list[object] = []
-        for one in level:
-            if isinstance(one, str):
-                if "{{" in one or "{%" in one or "{#" in one or one.startswith("#jinja2:"):
-                    found.templates[one] = None
-            elif isinstance(one, (dict, list, tuple)):
-                found.size += len(one)
-                if len(one) > MOST_ITEMS:
-                    raise Invalid(f"{len(one)} items exceed the limit of {MOST_ITEMS}")
-                if found.size > MOST_VALUES:
-                    raise Invalid(f"exceeds the limit of {MOST_VALUES} values")
-                below += one.values() if isinstance(one, dict) else one
-            elif type(one).__name__ in _VAULTED:
-                found.vaulted = True
+        below: dict[int, tuple[Iterable[object], int]] = {}
+        for container, times in level:
+            for one in container.values() if isinstance(container, dict) else container:
+                if isinstance(one, str):
+                    if "{{" in one or "{%" in one or "{#" in one or one.startswith("#jinja2:"):
+                        found.templates[one] = None
+                elif isinstance(one, (dict, list, tuple)):
+                    found.size += times * len(one)
+                    found.most_items = max(found.most_items, len(one))
+                    if one:
+                        _same, earlier = below.get(id(one), (one, 0))
+                        below[id(one)] = one, earlier + times
+                elif type(one).__name__ in _VAULTED:
+                    found.vaulted = True
         if not below:
             return found
-        level = below
-    raise Invalid(f"exceeds the limit of {DEEPEST} levels of nesting")
+        level = list(below.values())
+    found.is_too_deep = True
+    return found
 
 
 def is_vaulted(value: object) -> bool:
     """Return whether a single encrypted value is in it, at any depth."""
-    if isinstance(value, Mapping):
-        value = list(value.values())
-    if isinstance(value, (list, tuple)):
-        return any(map(is_vaulted, value))
-    return type(value).__name__ in _VAULTED
+    return any(type(one).__name__ in _VAULTED for one in leaves(value))
+
+
+def leaves(value: object) -> Iterator[object]:
+    """Yield all that is no list or dictionary. A part that YAML aliases repeat is visited once."""
+    left = [value]
+    # the values keep their IDs from being reused
+    seen: dict[int, object] = {}
+    while left:
+        one = left.pop()
+        if not isinstance(one, (Mapping, list, tuple)):
+            yield one
+        elif id(one) not in seen:
+            seen[id(one)] = one
+            left += reversed(list(one.values()) if isinstance(one, Mapping) else one)
+
+
+def require_small_references(templates: Iterable[str], variables: Mapping[str, object]) -> None:
+    """Raises C(Invalid) if a template leads to a variable whose YAML aliases Ansible would take hours to expand."""
+    left = list(templates)
+    followed: set[str] = set()
+    while left:
+        for name in _WORD.findall(left.pop()):
+            if name in followed or name in _OF_ANSIBLE or name not in variables:
+                continue
+            followed.add(name)
+            found = _measure(variables[name])
+            left += found.templates
+            if found.size > MOST_VALUES:
+                raise Invalid(f"refers to `{name}`, which exceeds the limit of {MOST_VALUES} values")
 
 
 def secrets(variables: dict[str, object], options: Mapping[str, Any], seen: dict[object, object]) -> Iterator[str]:

@@ -15,8 +15,13 @@ from ...module_utils.core.findings import Finding
 Variables = Mapping[str, object]
 
 
+def select_renamed(variables: Variables) -> Variables:
+    """Return the values of the deprecated variables under their new names, unless these are set."""
+    return {new: variables[old] for old, new in VARIABLES.items() if old in variables and new not in variables}
+
+
 def with_new_names(variables: Variables) -> Variables:
-    added = {new: variables[old] for old, new in VARIABLES.items() if old in variables}
+    added = select_renamed(variables)
     return {**added, **variables} if added else variables
 
 

@@ -259,13 +259,13 @@ def missing(host: Host, where: Place, target: Resource, name: str) -> Iterator[F
     if refusals := needs_absent(host, where, type(target), name):
         yield from refusals
         return
-    rows = host.get(target.variable) if target.variable else None
     # a list that is absent, or never complete, says nothing about the cluster, and other types have findings already
-    if rows is None or not target.state_variable or target.variable in host.broken or target.always(name):
+    if not target.variable or not target.state_variable or target.variable in host.broken or target.always(name):
         return
     others = _other_storages(host) if isinstance(target, Storage) else set()
-    if not rows and not others and target.variable not in host.given:
+    if host.get(target.variable) is None and not others:
         return
+    rows = host.get(target.variable, ())
     known = host.once(("names", target.variable, frozenset(others)), [rows], lambda: _names(target, rows) | others)
     if name not in known:
         # the storages and pools of others stay whatever the state is

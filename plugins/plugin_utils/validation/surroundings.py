@@ -60,11 +60,10 @@ def _playbook_directory(variables: Variables) -> set[Path]:
 
 def on_import(names: Collection[str], values: Values, prefixes: Sequence[str]) -> Iterator[Finding]:
     """C(values): those of a node, with these variables. The phase that reads an invalid one refuses it."""
-    found = list(unknown_variables(_OF_PLAY, names, SPECS, prefixes))
+    yield from unknown_variables(_OF_PLAY, names, SPECS, prefixes)
     for name in sorted(SPECS.options.keys() & names):
-        found += values.read(name).findings
-    for finding in found:
-        yield replace(without_secrets(finding, values.secrets()), host=_OF_PLAY, warning=True)
+        for finding in values.read(name).findings:
+            yield replace(without_secrets(finding, values.secrets()), host=_OF_PLAY, warning=True)
 
 
 def mixed_versions(variables: Variables) -> Iterator[Finding]:

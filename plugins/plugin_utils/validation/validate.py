@@ -72,6 +72,9 @@ ONLY_EXTRA = {
     "ceph_allow_wipe": "Consent to wipe disks is given for a single run",
     "pve_allow_reinstall": "Consent to erase installed machines is given for a single run",
     "pve_power_confirm": "Consent to shut the cluster down is given for a single run",
+    "pve_recover_confirm": "Consent to give up a node is given for a single run",
+    "pve_accept_confirm": "Consent to reset a node is given for a single run",
+    "pve_restore_replace": "Consent to replace a guest is given for a single run",
 }
 
 

@@ -23,11 +23,11 @@ from ...module_utils.core.findings import Finding, Invalid
 from ...module_utils.core.masking import masked
 from ...module_utils.core.url_secrets import mask_paths, mask_text
 from ..common.findings import HIDDEN, Place, looks_secret
-from . import presence
+from . import presence, renamed
 from .answers import as_typed
 from .default_inputs import inputs
 from .forms import converted
-from .raw import Survey, plain, secrets, survey, without
+from .raw import Survey, plain, require_small_references, secrets, survey, without
 from .specs import NOTHING, Checker, load_specs, nullable, summary
 
 # since ansible-core 2.19, only trusted text is templated
@@ -90,6 +90,7 @@ class Values(Mapping[str, Any]):
         for name, default in SPECS.referable.items():
             if isinstance(self._written.get(name), str) and self._written[name] == default:
                 del self._written[name]
+        self._written |= renamed.select_renamed(self._written)
         self._fallbacks: Mapping[str, object] = SPECS.referable
         self._read: dict[str, Reading] = {}
 
@@ -166,6 +167,7 @@ class Values(Mapping[str, Any]):
 
     def _templated(self, values: list[object]) -> list[object]:
         """Without those that are C(omit). A template's own default comes before that of an earlier release."""
+        require_small_references([str(values)], self._written)
         own = set(_OWN_DEFAULT.findall(str(values))) & self._fallbacks.keys()
         if own:
             others = {name: value for name, value in self._fallbacks.items() if name not in own}

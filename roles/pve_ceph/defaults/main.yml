@@ -13,22 +13,22 @@ pve_ceph_osds_remove: []
 pve_ceph_osds_timeout: 900
 pve_ceph_drain_timeout: 86400
 pve_ceph_timeout: 300
-pve_ceph_crush_rules: []
-pve_ceph_pools: []
 pve_ceph_pools_state: merged
 pve_ceph_pools_remove: []
-pve_ceph_filesystems: []
 pve_ceph_filesystems_remove: []
 pve_ceph_rgw: []
 pve_ceph_rgw_remove: []
 pve_ceph_rgw_port: 7480
 pve_ceph_rgw_memory: 2G
-pve_ceph_rgw_users: []
-pve_ceph_rgw_buckets: []
-pve_ceph_settings: "{{ pve_ceph_config | default([]) }}"
 pve_ceph_health_accept: []
 pve_ceph_health_timeout: 600
 pve_ceph_external: []
-# Only for inventories that refer to a default of an earlier release. The role takes this value as not set.
+# Only for inventories that refer to a default of an earlier release. The role takes these values as not set.
 pve_ceph_release: "{{ __pve_unset | default('squid') }}"
 pve_ceph_config: "{{ __pve_unset | default([]) }}"
+pve_ceph_crush_rules: "{{ __pve_unset | default([]) }}"
+pve_ceph_pools: "{{ __pve_unset | default([]) }}"
+pve_ceph_filesystems: "{{ __pve_unset | default([]) }}"
+pve_ceph_rgw_users: "{{ __pve_unset | default([]) }}"
+pve_ceph_rgw_buckets: "{{ __pve_unset | default([]) }}"
+pve_ceph_settings: "{{ pve_ceph_config | default([]) }}"

@@ -146,13 +146,11 @@ argument_specs:
       pve_ceph_crush_rules:
         type: list
         elements: dict
-        default: []
         description: CRUSH rules, in the same format as the C(config) option of the M(baremetal.proxmox.ceph_crush_rule)
           module.
       pve_ceph_pools:
         type: list
         elements: dict
-        default: []
         description: Ceph pools, in the same format as the C(config) option of the M(baremetal.proxmox.ceph_pool) module.
       pve_ceph_pools_state:
         type: str
@@ -170,7 +168,6 @@ argument_specs:
       pve_ceph_filesystems:
         type: list
         elements: dict
-        default: []
         description: CephFS file systems, in the same format as the C(config) option of the M(baremetal.proxmox.ceph_fs)
           module.
       pve_ceph_filesystems_remove:
@@ -212,18 +209,15 @@ argument_specs:
       pve_ceph_rgw_users:
         type: list
         elements: dict
-        default: []
         description: S3 users, in the same format as the C(config) option of the M(baremetal.proxmox.ceph_rgw_user) module.
       pve_ceph_rgw_buckets:
         type: list
         elements: dict
-        default: []
         description: S3 buckets, in the same format as the C(config) option of the M(baremetal.proxmox.ceph_rgw_bucket)
           module.
       pve_ceph_settings:
         type: list
         elements: dict
-        default: []
         description: Ceph settings, in the same format as the C(config) option of the M(baremetal.proxmox.ceph_config) module.
       pve_ceph_flags:
         type: dict

@@ -8,7 +8,6 @@ argument_specs:
       pve_guests:
         type: list
         elements: dict
-        default: []
         description: >-
           Virtual machines and containers with a C(name) and a C(kind), V(vm) or V(container). The README of the role lists
           the other keys.
@@ -165,26 +164,21 @@ argument_specs:
       pve_guest_firewalls:
         type: list
         elements: dict
-        default: []
         description: Firewalls of guests, in the same format as the C(config) option of the M(baremetal.proxmox.guest_firewall)
           module.
       pve_guest_images:
         type: list
         elements: dict
-        default: []
         description: Images, in the same format as the C(config) option of the M(baremetal.proxmox.guest_image) module.
       pve_guest_snippets:
         type: list
         elements: dict
-        default: []
         description: Snippets, in the same format as the C(config) option of the M(baremetal.proxmox.guest_snippet) module.
       pve_guest_containers:
         type: list
         elements: dict
-        default: []
         description: Containers, in the same format as the C(config) option of the M(baremetal.proxmox.container) module.
       pve_guest_vms:
         type: list
         elements: dict
-        default: []
         description: VMs, in the same format as the C(config) option of the M(baremetal.proxmox.vm) module.

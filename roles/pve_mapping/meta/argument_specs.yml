@@ -8,7 +8,6 @@ argument_specs:
       pve_mapping_resources:
         type: list
         elements: dict
-        default: []
         description: Hardware mappings, in the same format as the C(config) option of the M(baremetal.proxmox.hardware_mapping)
           module.
       pve_mapping_state:

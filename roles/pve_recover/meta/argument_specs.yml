@@ -18,7 +18,7 @@ argument_specs:
         elements: str
         default: []
         description: >-
-          The same nodes again. Without this, nothing is changed.
+          The same nodes again, as an extra variable. Without this, nothing is changed.
       pve_recover_guests:
         type: list
         elements: str

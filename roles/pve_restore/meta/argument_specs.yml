@@ -69,7 +69,7 @@ argument_specs:
         default: []
         description: >-
           Existing guests that may be replaced, each by VMID and name, such as V(110 web). The current data of these guests is
-          lost.
+          lost. Only valid as an extra variable.
       pve_restore_backup_storage:
         type: str
         description: Restrict the search for backups to this storage.

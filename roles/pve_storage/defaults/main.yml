@@ -1,5 +1,4 @@
 ---
-pve_storage_definitions: "{{ pve_storage_config | default([]) }}"
 pve_storage_local: []
 pve_storage_allow_import: []
 pve_storage_force_import: []
@@ -9,5 +8,6 @@ pve_storage_datasets_remove: []
 pve_storage_iscsi_logins: []
 pve_storage_shared: []
 pve_storage_state: merged
-# Only for inventories that refer to a default of an earlier release. The role takes this value as not set.
+# Only for inventories that refer to a default of an earlier release. The role takes these values as not set.
 pve_storage_config: "{{ __pve_unset | default([]) }}"
+pve_storage_definitions: "{{ pve_storage_config | default([]) }}"

@@ -8,7 +8,6 @@ argument_specs:
       pve_storage_definitions:
         type: list
         elements: dict
-        default: []
         description: Storage definitions, in the same format as the C(config) option of the M(baremetal.proxmox.storage)
           module.
       pve_storage_local:

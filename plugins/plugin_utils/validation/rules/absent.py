@@ -31,7 +31,7 @@ _USES: tuple[tuple[str, str, str, type[Resource]], ...] = (
 )
 # Without these daemons, no step would remove the absent items of the lists
 _REMOVED_THROUGH = {
-    "pve_ceph_mons": ("pve_ceph_config", "pve_ceph_crush_rules", "pve_ceph_pools", "pve_ceph_filesystems"),
+    "pve_ceph_mons": ("pve_ceph_settings", "pve_ceph_crush_rules", "pve_ceph_pools", "pve_ceph_filesystems"),
     "pve_ceph_rgw": ("pve_ceph_rgw_users", "pve_ceph_rgw_buckets"),
 }
 

@@ -17,7 +17,7 @@ SHOP = {"name": "shop", "kind": "vm", "vmid": 310}
 REMOVALS = [
     {"pve_guests": [SHOP | {"state": "absent"}]},
     {"pve_guest_containers": [{"vmid": 310}], "pve_guest_state": "deleted"},
-    {"pve_guest_state": "overridden"},
+    {"pve_guests": [], "pve_guest_state": "overridden"},
 ]
 POOLS = {"pve_access_pools": [{"name": "sales", "vms": [3100, 310]}]}
 
