@@ -20,14 +20,17 @@ extends_documentation_fragment:
   - baremetal.proxmox.resource
 notes:
   - Defaults come from C(/etc/vzdump.conf) on the node.
-  - A job prunes all backups of a guest on its storage, also those of other jobs. The module warns if their retentions differ,
-    and says how many backups will be kept.
-  - O(config[].all), O(config[].pool) and O(config[].vmid) select guests in different ways. Setting one unsets the others.
+  - A job prunes all backups of a guest on its storage, also those of other jobs. The module refuses a change that
+    lets one job remove backups that another keeps, and says which retention suits both.
+  - It also refuses a job that could not back up some of its guests, because their node lacks the storage or is
+    not O(config[].node). Problems that exist before the change are only warnings.
+  - O(config[].all), O(config[].pool) and O(config[].vmid) select guests in different ways. Setting one unsets the
+    others.
   - The filter P(baremetal.proxmox.backup_stagger#filter) spreads a list of jobs over a time window.
-  - Jobs in C(/etc/pve/vzdump.cron) have no lasting ID. They are named C(cron-) and a checksum of their settings, which
-    O(state=gathered) shows. The first change moves such a job to C(/etc/pve/jobs.cfg) under that name.
-  - With O(state=merged), O(config[].vmid) keeps the members that somebody else has added. It only loses those that an earlier
-    run has listed. With O(api_host), there is no record of earlier runs, and the option lists all members.
+  - Jobs in C(/etc/pve/vzdump.cron) have no lasting ID. They are named C(cron-) and a checksum of their settings,
+    which O(state=gathered) shows. The first change moves such a job to C(/etc/pve/jobs.cfg) under that name.
+  - With O(state=merged), O(config[].vmid) keeps the members that somebody else has added. It only loses those that
+    an earlier run has listed. With O(api_host), there is no record of earlier runs, and the option lists all members.
 options:
   config:
     description: List of backup jobs. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
@@ -97,7 +100,8 @@ options:
       prune_backups:
         description:
           - Retention. If unset, the storage's retention settings apply.
-          - Keys are C(keep_all), C(keep_last), C(keep_hourly), C(keep_daily), C(keep_weekly), C(keep_monthly) and C(keep_yearly).
+          - Keys are C(keep_all), C(keep_last), C(keep_hourly), C(keep_daily), C(keep_weekly), C(keep_monthly) and
+            C(keep_yearly).
         type: dict
       remove:
         description: Prune old backups.
@@ -169,11 +173,23 @@ options:
         description: Hook script. Only root@pam can set it.
         type: str
       state:
-        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
-          are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other
+          keys are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0
+  conflicts:
+    description: By job ID, why a job would lose backups together with the settings of another host. The module
+      refuses to create such a job, or to change which backups it removes. The playbooks set this option.
+    type: dict
+    default: {}
+    version_added: 0.8.0
+  recovering:
+    description: The call brings back the jobs of a lost cluster or server, so their conflicts are only warnings.
+      The playbooks set this option.
+    type: bool
+    default: false
+    version_added: 0.8.0
 """
 
 EXAMPLES = r"""

@@ -102,6 +102,14 @@ health:
         - C(maintenance) and C(unplugged) describe the job's datastore.
       type: list
       elements: dict
+    conflicts:
+      description:
+        - Prune jobs that remove backups which another keeps, and pull jobs that can remove a namespace of others. Each entry
+          has the C(type) and ID of the first C(job), the C(problem) and a C(hint).
+      returned: if there are any
+      type: list
+      elements: dict
+      version_added: 0.8.0
     machine:
       description:
         - C(hostname), C(services), C(filesystems), C(bonds) and the keys about disks, as in
@@ -125,6 +133,7 @@ from ..module_utils.core.masking import Module
 from ..module_utils.core.wait import Deadline
 from ..module_utils.health import backup_server
 from ..module_utils.node.machine import Machine
+from ..module_utils.resources.relations import existing_losses
 
 
 def read(client: Client) -> dict[str, Any]:
@@ -145,6 +154,13 @@ def read(client: Client) -> dict[str, Any]:
     }
 
 
+def read_health(client: Client, machine: Machine | None) -> dict[str, Any]:
+    health = backup_server.read(client, machine)
+    if conflicts := existing_losses.of_server(client):
+        health["conflicts"] = conflicts
+    return health
+
+
 def run(connect: Callable[[AnsibleModule], Client] = Client.backup_server) -> None:
     module = Module(
         argument_spec={
@@ -163,9 +179,7 @@ def run(connect: Callable[[AnsibleModule], Client] = Client.backup_server) -> No
             if module.params["wait"] and client.installed:
                 backup_startup.wait(client, Machine(), Deadline(module.params["wait"]))
             machine = None if module.params["api_host"] else Machine()
-            health = (
-                {"health": backup_server.read(client, machine)} if module.params["health"] and client.installed else {}
-            )
+            health = {"health": read_health(client, machine)} if module.params["health"] and client.installed else {}
             return {"changed": False, **read(client), **health}
         finally:
             client.close()

@@ -23,7 +23,8 @@ extends_documentation_fragment:
   - baremetal.proxmox.resource
 notes:
   - A job without any C(keep_) option keeps all backups.
-  - A job also prunes the namespaces below its own. The module warns if another job has a different retention there.
+  - A job also prunes the namespaces below its own. The module refuses a change after which it removes backups that the
+    job of such a namespace keeps.
   - Prune either on the backup server or in Proxmox VE (C(prune_backups) of the storage), not on both.
 options:
   config:
@@ -87,6 +88,18 @@ options:
         type: str
         choices: [present, absent]
         version_added: 0.5.0
+  conflicts:
+    description: By job ID, why a job would lose backups together with the settings of another host. The module refuses
+      to create such a job, or to change which backups it removes. The playbooks set this option.
+    type: dict
+    default: {}
+    version_added: 0.8.0
+  recovering:
+    description: The call brings back the jobs of a lost cluster or server, so their conflicts are only warnings. The playbooks
+      set this option.
+    type: bool
+    default: false
+    version_added: 0.8.0
 """
 
 EXAMPLES = r"""

@@ -21,6 +21,8 @@ extends_documentation_fragment:
   - baremetal.proxmox.resource
 notes:
   - M(baremetal.proxmox.pbs_remote) defines the other server.
+  - The module refuses O(config[].remove_vanished) if the job could remove a namespace that others write to, or
+    would remove the copy of an empty source. If that depends on the other server, it has to be readable.
 options:
   config:
     description: List of sync jobs. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
@@ -148,6 +150,25 @@ options:
         type: str
         choices: [present, absent]
         version_added: 0.5.0
+  conflicts:
+    description: By job ID, why a job would lose backups together with the settings of another host. The module
+      refuses to create such a job, or to change which backups it removes. The playbooks set this option.
+    type: dict
+    default: {}
+    version_added: 0.8.0
+  recovering:
+    description: The call brings back the jobs of a lost cluster or server, so their conflicts are only warnings.
+      The playbooks set this option.
+    type: bool
+    default: false
+    version_added: 0.8.0
+  empty_targets:
+    description: IDs of the push jobs whose target is known to have no backups, so that it need not be readable
+      yet. The playbooks set this option.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.8.0
 """
 
 EXAMPLES = r"""

@@ -26,6 +26,8 @@ notes:
     It keeps storages that a guest uses, with a warning.
   - On a node, a recreated storage of the type C(pbs) keeps its password and its keys.
   - The storage C(local) always exists, on every node.
+  - The module refuses a change of O(config[].prune_backups) or O(config[].nodes) after which backup jobs would remove each
+    other's backups, or leave guests out.
 options:
   config:
     description: List of storage definitions. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
@@ -422,6 +424,11 @@ options:
     type: list
     elements: str
     default: []
+  backup_jobs:
+    description: The options C(config) and C(state) of a later call of M(baremetal.proxmox.backup_job). A change of the
+      retention or the nodes of a storage is then checked against the jobs that this call leaves.
+    type: dict
+    version_added: 0.8.0
 """
 
 EXAMPLES = r"""

@@ -131,6 +131,14 @@ future_backups:
   type: list
   elements: dict
   version_added: 0.3.0
+job_conflicts:
+  description:
+    - Backup jobs that remove each other's backups, or cannot back up some of their guests. Each entry has the ID of the first
+      C(job), the C(problem) and a C(hint).
+  returned: if there are any
+  type: list
+  elements: dict
+  version_added: 0.8.0
 errors:
   description: Storages whose backups could not be listed, with the reason.
   returned: success
@@ -149,7 +157,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.api.client import CONNECTION_SPEC, Client
 from ..module_utils.api.connection import Api
 from ..module_utils.core import errors, units
-from ..module_utils.core.errors import InputError, ProxmoxError
+from ..module_utils.core.errors import ApiError, InputError, ProxmoxError
 from ..module_utils.core.findings import Invalid
 from ..module_utils.core.masking import Module
 from ..module_utils.guests.guest import Guest
@@ -157,6 +165,7 @@ from ..module_utils.health import backups, capacity
 from ..module_utils.node.machine import Machine
 from ..module_utils.resources.backups import gaps
 from ..module_utils.resources.backups.catalog import Catalog
+from ..module_utils.resources.relations import existing_losses
 from ..module_utils.restores.journal import Journal, State
 from ..module_utils.view.cluster import ClusterView
 
@@ -173,6 +182,7 @@ def usage(client: Client, journal: State | None = None, since: float | None = No
     offline = capacity.offline(rows)
     guests = [row for row in rows if row["type"] in ("qemu", "lxc")]
     found, unscheduled = backups.read(client, rows), backups.unscheduled(client)
+    conflicts = _read_conflicts(client, found.errors)
     return {
         "nodes": sorted((_node(row) for row in rows if row["type"] == "node"), key=lambda one: one["node"]),
         "storages": capacity.storages(rows),
@@ -189,7 +199,17 @@ def usage(client: Client, journal: State | None = None, since: float | None = No
         ),
         "errors": found.errors,
         **({"future_backups": found.future} if found.future else {}),
+        **({"job_conflicts": conflicts} if conflicts else {}),
     }
+
+
+def _read_conflicts(client: Client, errors: list[str]) -> list[dict[str, str]]:
+    """A token may lack the privileges to read jobs and pools."""
+    try:
+        return existing_losses.of_cluster(client)
+    except ApiError as error:
+        errors.append(f"backup jobs: {error}")
+        return []
 
 
 def _node(row: Row) -> Row:

@@ -43,7 +43,7 @@ from . import cron_jobs, recovery_holds, retention
 from .access.pools import Pool
 from .cluster import Guest, Node
 from .member_lists import NOTE, MemberList
-from .relations import backup_jobs, failover
+from .relations import backup_jobs, failover, losses, prediction
 from .relations.cluster_state import State
 from .replication import eligibility, last_copy
 from .storage import Storage
@@ -51,6 +51,7 @@ from .storage import Storage
 _MANY = 2**31
 _COUNT: dict[str, Any] = {"limits": (0, _MANY)}
 _ROOT = "Only root@pam can set it."
+_PRUNING = ("storage", "prune-backups", "remove", "enabled", "all", "vmid", "exclude", "pool")
 
 
 class BackupJob(Resource):
@@ -62,8 +63,10 @@ class BackupJob(Resource):
     description = ("Creates, changes and removes the backup jobs of a Proxmox VE cluster.",)
     notes = (
         "Defaults come from C(/etc/vzdump.conf) on the node.",
-        "A job prunes all backups of a guest on its storage, also those of other jobs. The module warns if their retentions"
-        " differ, and says how many backups will be kept.",
+        "A job prunes all backups of a guest on its storage, also those of other jobs. The module refuses a change that"
+        " lets one job remove backups that another keeps, and says which retention suits both.",
+        "It also refuses a job that could not back up some of its guests, because their node lacks the storage or is not"
+        " O(config[].node). Problems that exist before the change are only warnings.",
         "O(config[].all), O(config[].pool) and O(config[].vmid) select guests in different ways. Setting one unsets the others.",
         "The filter P(baremetal.proxmox.backup_stagger#filter) spreads a list of jobs over a time window.",
         "Jobs in C(/etc/pve/vzdump.cron) have no lasting ID. They are named C(cron-) and a checksum of their settings, which"
@@ -97,6 +100,7 @@ class BackupJob(Resource):
     reported = ("type", "next-run", cron_jobs.IN_CRON, cron_jobs.HALF_MOVED)
     member_lists = (MemberList("vmid", ["vm", "container"], may_be_empty=False),)
     harmless = ("notification-policy", "notification-target")
+    options = losses.OPTIONS
     # jobs that were created without a name have a UUID, and those that Proxmox has moved from vzdump.cron their last ID
     key = Field(
         "id", "Job ID.", pattern=r"[A-Za-z0-9][A-Za-z0-9_-]+|[0-9a-f]{40}:\d+", meaning="letters, digits, '-' and '_'"
@@ -225,6 +229,17 @@ class BackupJob(Resource):
             storage = change.to_set["storage"]
             if storage in view.storages and "backup" not in view.storages[storage].content:
                 yield change.finding("storage", f"'{storage}' does not allow the content type backup", pending=True)
+        yield from losses.refuse_conflicts(api, changes, _PRUNING)
+        yield from self._refuse_losses(api, changes)
+
+    def _refuse_losses(self, api: Api, changes: Sequence[Any]) -> Iterator[Finding]:
+        if all(change.action == "delete" for change in changes):
+            return
+        state, jobs = api.forecast.read_state(api), prediction.read_items(api, self)
+        storages = state.items(Storage)
+        before = backup_jobs.Setup(jobs, storages)
+        after = backup_jobs.Setup(prediction.apply_changes(self, jobs, changes), storages)
+        yield from losses.refuse_new(api, changes, *backup_jobs.compare(state, before, after))
 
     def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
         return backup_jobs.findings(state, state.items(BackupJob), places)

@@ -11,7 +11,7 @@ plugin has no use for is left out though the schema knows it: the format of Ceph
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -215,6 +215,8 @@ class Storage(Resource):
         " listed. It keeps storages that a guest uses, with a warning.",
         "On a node, a recreated storage of the type C(pbs) keeps its password and its keys.",
         "The storage C(local) always exists, on every node.",
+        "The module refuses a change of O(config[].prune_backups) or O(config[].nodes) after which backup jobs would remove"
+        " each other's backups, or leave guests out.",
     )
     examples = """
 - name: Create storages
@@ -517,10 +519,14 @@ class Storage(Resource):
             "type": "list",
             "elements": "str",
             "default": [],
-        }
+        },
+        "backup_jobs": {
+            "description": "The options C(config) and C(state) of a later call of M(baremetal.proxmox.backup_job). A change"
+            " of the retention or the nodes of a storage is then checked against the jobs that this call leaves.",
+            "type": "dict",
+            "version_added": "0.8.0",
+        },
     }
-    # The storages whose retention a batch changes. On its own, the module does not read the backup jobs.
-    new_retention: Collection[str] = ()
 
     def has_secret(self, secret: Field, item: Item, row: Mapping[str, Any]) -> bool:
         if secret.name == "password" and item["type"] != "esxi":
@@ -565,9 +571,6 @@ class Storage(Resource):
         """Proxmox activates a new storage, which fails for a directory without a content type (Storage/Plugin.pm)."""
         yield from super().problems(api, changes)
         yield from in_use.problems(self, api, changes)
-        if api.forecast and api.forecast.of_batch:
-            updates = [change for change in changes if change.action == "update"]
-            self.new_retention = {one.key for one in updates if "prune-backups" in (*one.to_set, *one.to_unset)}
         for change in changes:
             yield from storage_mounts.warn_of_old_mounts(change)
             # only a module on a node can keep a copy of the key

@@ -6,31 +6,66 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from ansible.module_utils.common.arg_spec import ModuleArgumentSpecValidator
 
 from ..api.connection import Api
-from ..core.changes import Wanted
+from ..core.changes import Change, read_wanted, refuse
+from ..core.errors import InputError
 from ..core.findings import Finding
 from ..core.options import Options
+from ..core.resource import Item
 from .jobs import BackupJob
-from .relations import backup_jobs
-from .relations.cluster_state import State
-from .run import ResourceModule
-from .storage import Storage
+from .relations import backup_jobs, losses, prediction
+from .run import ResourceModule, Run
+
+_OF_BACKUPS = {"prune-backups": "prune_backups", "nodes": "nodes"}
 
 
 class StorageModule(ResourceModule):
-    resource: Storage
-
-    def result(self, module: Options, api: Api, wanted: Sequence[Wanted], **limits: Any) -> dict[str, Any]:
-        found = super().result(module, api, wanted, **limits)
-        places = {one.key: f"{one.where}.prune_backups" for one in wanted if one.key in self.resource.new_retention}
-        if api.forecast:
-            api.forecast.schedule(_inheriting_jobs, api, places)
-        return found
+    def flow(self, module: Options, api: Api) -> Run:
+        return _StorageRun(self.resource, module, api)
 
 
-def _inheriting_jobs(state: State, places: Mapping[str, str]) -> Iterator[Finding]:
-    """Backup jobs inherit a new retention, even if nobody has listed them."""
-    return backup_jobs.of_storages(state, state.items(BackupJob), places)
+class _StorageRun(Run):
+    def problems(self, changes: Sequence[Change]) -> Iterable[Finding]:
+        yield from super().problems(changes)
+        if self.api.installed:
+            yield from self._refuse_losses(changes)
+
+    def _refuse_losses(self, changes: Sequence[Change]) -> Iterator[Finding]:
+        """Backup jobs inherit a new retention, even if nobody has listed them."""
+        places = dict(_list_affected(changes))
+        if not places:
+            return
+        storages = prediction.read_items(self.api, self.resource)
+        before = backup_jobs.Setup(prediction.read_items(self.api, BackupJob()), storages)
+        after = backup_jobs.Setup(self._predict_jobs(), prediction.apply_changes(self.resource, storages, changes))
+        by_job = {name: places[job["storage"]] for name, job in after.jobs.items() if job.get("storage") in places}
+        new = losses.list_new(*backup_jobs.compare(self.api.forecast.read_state(self.api), before, after))
+        yield from losses.as_findings((replace(loss, option="") for loss in new), by_job, warning=False)
+
+    def _predict_jobs(self) -> Mapping[str, Item]:
+        if not self.api.options["backup_jobs"]:
+            return prediction.read_after_batch(self.api, BackupJob())
+        runner, options = ResourceModule(BackupJob), dict(self.api.options["backup_jobs"])
+        given = runner.written(options)
+        result = ModuleArgumentSpecValidator(runner.options()).validate(options)
+        if result.error_messages:
+            raise InputError(f"backup_jobs: {'; '.join(result.error_messages)}")
+        config, state = result.validated_parameters["config"], result.validated_parameters["state"]
+        wanted, findings = read_wanted(runner.resource, config or [], given, state, "backup_jobs")
+        refuse(findings)
+        return prediction.apply_list(self.api, runner.resource, state, wanted)
+
+
+def _list_affected(changes: Iterable[Change]) -> Iterator[tuple[str, str]]:
+    """Yield the existing storages for backups whose change matters to the jobs, each with the place of the option."""
+    for change in changes:
+        if not change.present or "backup" not in change.present.values.get("content", ["backup"]):
+            continue
+        for name, option in _OF_BACKUPS.items():
+            if name in (*change.to_set, *change.to_unset):
+                yield change.key, f"{change.where}.{option}"

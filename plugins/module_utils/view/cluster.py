@@ -57,6 +57,9 @@ class ClusterView(ReplicationView, HaView, TaskView):
     def list_drained_by_ha(self) -> list[str]:
         return sorted((self.find_ha_status() or HaStatus()).in_maintenance)
 
+    def list_backup_jobs(self) -> list[Row]:
+        return self._read_rows("/cluster/backup")
+
     def list_pools(self) -> list[str]:
         return list(self._read_table("/pools", "poolid"))
 

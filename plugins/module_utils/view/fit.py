@@ -27,6 +27,7 @@ from ..guests.values import split_keys
 from ..lease.losses import advise_finishing
 from ..node.interfaces import vlans
 from .answers import Row
+from .backup_coverage import list_skipping_jobs
 from .cluster import ClusterView
 from .nodes import Node
 
@@ -225,6 +226,13 @@ def _check_ha_rules(view: ClusterView, needs: Needs, node: str) -> Iterator[Obst
         yield Obstacle(f"{rule} does not allow {node}")
 
 
+def _check_backup_jobs(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    """It is never certain, so that a drain and a recovery can still take the node."""
+    if node != needs.guest.node and (jobs := list_skipping_jobs(view, needs.guest, node)):
+        text = f"backup job {listed(jobs)} would not back up the guest on {node}"
+        yield Obstacle(text, "Extend the job or its storage to that node", is_certain=False)
+
+
 def check_newer_data(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
     """A migration runs the job to its target even if it is disabled (find_local_replication_job in PVE/ReplicationConfig.pm)."""
     guest = needs.guest
@@ -257,4 +265,5 @@ CHECKS: dict[str, Callable[[ClusterView, Needs, str], Iterable[Obstacle]]] = {
     "snippet": _check_snippets,
     "CPU": _check_cpu,
     "memory": _check_memory,
+    "backup job": _check_backup_jobs,
 }

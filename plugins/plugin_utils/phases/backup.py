@@ -9,6 +9,7 @@ from __future__ import annotations
 import base64
 import os
 from collections.abc import Mapping
+from typing import Any
 
 from ...module_utils.core import master_key
 from ...module_utils.core.effects import Change
@@ -19,18 +20,33 @@ from ..backups.observed import Observed
 from ..backups.plan import BackupPlan, plan_backups
 from ..backups.stagger import Window, spread
 from ..backups.storages import Storage
-from . import inner_servers
+from . import backup_conflicts, inner_servers, removals
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Unknown, Work
 
 PHASE = Phase("backup", title="resources")
 
 
-def modules(host: Host) -> Data:
+def _jobs(host: Host) -> dict[str, Any]:
     options = host.values.pick(config="pve_backup_jobs", state="pve_backup_jobs_state")
     if "config" in options and (window := host.values["pve_backup_window"]):
         options["config"] = spread(options["config"], Window(**window))
+    return options
+
+
+def modules(host: Host) -> Data:
+    options = _jobs(host)
+    if options.get("config"):
+        options |= backup_conflicts.of_backup_jobs(host)
     return {"backup_job": options}
+
+
+def _later_jobs(host: Host) -> Data:
+    """A storage's retention may change together with that of the jobs, which a later step applies."""
+    options = removals.added(host, {"backup_job": _jobs(host)})["backup_job"]
+    if "config" not in options or backup_conflicts.is_recovering(host):
+        return {}
+    return {"backup_jobs": options}
 
 
 def _storages(host: Host) -> list[Data]:
@@ -111,7 +127,9 @@ def storages(host: Host) -> Work:
         config = storage_definitions(storages_of(host), _observed(host), new_secrets(made))
         # without a pin, none may be left: Proxmox VE would accept no other certificate
         unpinned = {one.name for one in storages_of(host) if not one.pinned}
-        yield Call({"config": [one | {"fingerprint": None} if one["storage"] in unpinned else one for one in config]})
+        config = [one | {"fingerprint": None} if one["storage"] in unpinned else one for one in config]
+        affects_jobs = any("prune_backups" in one or "nodes" in one for one in config)
+        yield Call({"config": config, **(_later_jobs(host) if affects_jobs else {})})
 
 
 @PHASE.step("ansible.builtin.slurp", reads=True, checkable=False)

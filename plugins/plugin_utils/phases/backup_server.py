@@ -12,7 +12,18 @@ from collections.abc import Sequence
 from ...module_utils.core.effects import Change
 from ...module_utils.node import networking
 from ..backups import sync_copies
-from . import alerts, base, debian, hooks, inner_servers, removals, resources, server_certificate, server_settings
+from . import (
+    alerts,
+    backup_conflicts,
+    base,
+    debian,
+    hooks,
+    inner_servers,
+    removals,
+    resources,
+    server_certificate,
+    server_settings,
+)
 from .context import READ, Data, Host, node_of
 from .debian import PBS
 from .model import Call, Phase, Problem, Unknown, Work
@@ -316,12 +327,37 @@ def vanishing(host: Host) -> Work:
             )
 
 
+def _list_empty_targets(host: Host) -> list[str]:
+    """Return the push jobs to servers of this run that have no backups there, and may get their remote login only now.
+
+    Check mode does not look for backups, and leaves these jobs to the real run.
+    """
+    results = host.answer("backup_server.copies").get("results", ())
+    empty = {result["item"] for result in results if not result.get("stdout") and "rc" in result}
+    jobs = []
+    for copy, _source, target in _copies(host):
+        is_unseen = host.run.check_mode or host.run.planning
+        if copy.remote and (is_unseen or f"{copy.keeper} {target}" in empty):
+            jobs.append(copy.job)
+    return jobs
+
+
+def _add_conflicts(host: Host, config: Data) -> None:
+    if config["pbs_prune_job"].get("config"):
+        config["pbs_prune_job"].update(backup_conflicts.of_prune_jobs(host))
+    if config["pbs_sync_job"].get("config"):
+        config["pbs_sync_job"].update(backup_conflicts.of_sync_jobs(host))
+        if empty := _list_empty_targets(host):
+            config["pbs_sync_job"]["empty_targets"] = empty
+
+
 @PHASE.step("resources", after=["backup_server.mounts"])
 def configuration(host: Host) -> Work:
     config = resources.lists(host, "pbs_server")
     config["pbs_datastore"]["allow_remove"] = host.values["pbs_server_datastores_remove"]
     config["pbs_encryption_key"]["allow_remove"] = host.values["pbs_server_encryption_keys_remove"]
     config["pbs_acme_account"]["allow_remove"] = host.values["pbs_server_acme_accounts_remove"]
+    _add_conflicts(host, config)
     server_certificate.add_domains(host, config["pbs_node_options"])
     alerts.make_room(host, config, alerts.OF_SERVER)
     if alerts.routes(host) and "config" in (stores := config["pbs_datastore"]):

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 
 from ...module_utils.health.backups import by_storage
 from ...module_utils.health.check import Data, typed
-from ...module_utils.health.rows.backups import FutureBackups, Gap, Guest, Guests
+from ...module_utils.health.rows.backups import FutureBackups, Gap, Guest, Guests, JobConflict
 from ...module_utils.health.rows.machine import Unread
 from ...module_utils.health.rows.storages import Capacity
 from ...module_utils.resources.backups import gaps
@@ -28,6 +28,8 @@ def readings(usage: Data) -> Iterator[object]:
             guest = Guest.of(one)
             undecided = [volume for volume in left_out if not volume["intended"]]
             yield Gap(guest, _sentence(guest, left_out), _sentence(guest, undecided))
+    for conflict in usage.get("job_conflicts", ()):
+        yield typed(JobConflict, conflict)
     for error in usage.get("errors", ()):
         yield Unread("backups", f"Cannot list backups: {error}")
 

@@ -12,7 +12,7 @@ from typing import Any
 from ...module_utils.core.units import age, moment, size
 from ...module_utils.health.backup_server import jobs_that_count
 from ...module_utils.health.check import typed
-from ...module_utils.health.rows.servers import Datastore, Job, certificate
+from ...module_utils.health.rows.servers import Datastore, Job, ServerJobConflict, certificate
 
 Health = Mapping[str, Any]
 
@@ -29,6 +29,8 @@ def readings(health: Health, offline: Collection[str], now: float) -> Iterator[o
             yield typed(Datastore, store)
     for job in jobs_that_count(health["jobs"], health["datastores"], offline):
         yield typed(Job, job)
+    for conflict in health.get("conflicts", ()):
+        yield typed(ServerJobConflict, conflict)
     if health["certificate_expires"]:
         yield certificate(health["certificate_expires"], now)
 

@@ -87,6 +87,15 @@ class FutureBackups:
     backups: Sequence[str]
 
 
+@dataclass
+class JobConflict:
+    """Backup jobs that lose backups. C(job): the first of them."""
+
+    job: str
+    problem: str
+    hint: str
+
+
 def first_of(names: Iterable[str], most: int) -> str:
     every = list(names)
     text = ", ".join(every[:most])
@@ -107,6 +116,18 @@ def no_job(reading: Guests, _context: Context) -> Faults:
     for guest in reading.all:
         if not guest.scheduled and not guest.template:
             yield Fault("No backup job includes", guest.names, item=guest.name)
+
+
+@ROWS.add(
+    "backup-job/{job}",
+    JobConflict,
+    title="A backup job removes backups that another job keeps, or cannot back up some of its guests",
+    advice="Give the jobs one retention, and a storage and node that suit their guests",
+    left_out={Consumer.WATCH: "This is a setting, not an event"},
+    lenient=True,
+)
+def job_conflict(reading: JobConflict, _context: Context) -> Faults:
+    yield Fault(reading.problem, {"job": reading.job}, reading.hint)
 
 
 @ROWS.add(

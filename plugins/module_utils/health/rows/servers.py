@@ -114,6 +114,16 @@ class Job:
         return f"{_MANAGER} {self.type}-job run {self.id}"
 
 
+@dataclass
+class ServerJobConflict:
+    """Prune or sync jobs that lose backups. C(job): the first of them."""
+
+    type: str
+    job: str
+    problem: str
+    hint: str
+
+
 def certificate(expires: float, now: float) -> Certificate:
     return Certificate("proxy.pem", int((expires - now) // DAY))
 
@@ -184,6 +194,18 @@ def job(reading: Job, _context: Context) -> Faults:
         yield Fault(f"{subject} has failed: {reading.result}", names)
     elif reading.failed:
         yield Fault(f"{subject}, which has no schedule, has failed: {reading.result}", names, severity=Severity.WARNING)
+
+
+@ROWS.add(
+    "job-conflict/{node}/{type}/{job}",
+    ServerJobConflict,
+    title="A prune job removes backups that another keeps, or a pull job can remove a namespace that others write to",
+    advice="Give each job a namespace of its own",
+    left_out={Consumer.WATCH: "This is a setting, not an event"},
+    lenient=True,
+)
+def job_conflict(reading: ServerJobConflict, _context: Context) -> Faults:
+    yield Fault(reading.problem, {"type": reading.type, "job": reading.job}, reading.hint)
 
 
 def _task_command(action: str, upid: str | None) -> str:

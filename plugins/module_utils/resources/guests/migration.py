@@ -13,13 +13,13 @@ from typing import Any
 from ...api.connection import Api
 from ...core.changes import judge
 from ...core.errors import InputError
-from ...core.findings import missing
+from ...core.findings import Finding, missing
 from ...guests.guest import Guest
 from ...view.cluster import ClusterView
 from ...view.ha import UNSETTLED
 from ..replication.readiness import Readiness
 from . import convoy
-from .actions import find_named
+from .actions import about, find_named
 from .migration_plan import Migration, choose_migration, list_refusals
 from .move import await_migration
 from .placement import Placement
@@ -62,6 +62,7 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
     migrations = [plan(guest, item["node"], item.get("storage")) for guest, item in found if guest.node != item["node"]]
     for migration in migrations:
         migration.take_space()
+        findings += _refuse_lost_backups(migration)
     if source is not None:
         migrations += _spread(view, source, targets, plan)
     moves = []
@@ -80,6 +81,14 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
             "after": {one.guest.title: one.target for one in moves},
         },
     }
+
+
+def _refuse_lost_backups(migration: Migration) -> list[Finding]:
+    """For a guest whose target the user has chosen. Emptying a node may be a repair, so that only gets the warning."""
+    if list_refusals(migration.findings):
+        return []
+    lacks = [obstacle for obstacle in migration.obstacles if obstacle.kind == "backup job"]
+    return about(migration.guest, [Finding("node", lack.text, lack.hint) for lack in lacks])
 
 
 def _spread(

@@ -13,15 +13,20 @@ import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ...core.changes import refuse
+from ...api.connection import Api
+from ...core.changes import Change, refuse
 from ...core.findings import Finding, missing
 from ...core.kinds import BOOL
 from ...core.resource import Field, Item, Reference
 from ..access.acl import PATH, AclEntry
 from ..access.common import ACL, EXPIRE, ROOT, Held, split_token
 from ..access.tokens import SECRET, ApiToken, Keep
+from ..relations import losses, mirrors, prediction
 from . import permissions
 from .common import AUTHID, COMMENT, SAFE, USERID, BackupServerResource
+from .contents import snapshots
+from .datastores import Datastore
+from .jobs import SyncJob, read_writers
 
 # check_acl_path in acl.rs. What is allowed below them grows with every release.
 _TOPS = "access|datastore|remote|system|tape"
@@ -229,6 +234,26 @@ class Acl(AclEntry, BackupServerResource):
             role = self.place(change.key)[1]
             if role not in roles:
                 yield change.finding("roleid", missing("role", role, roles))
+        yield from self._refuse_losses(api, new)
+
+    def _refuse_losses(self, api: Api, changes: Sequence[Change]) -> Iterator[Finding]:
+        """Nobody should start to back up to a namespace that a sync job removes."""
+        new = {}
+        for change in changes:
+            new.update(dict.fromkeys(mirrors.list_writers([self.head(change.key, None)]), change))
+        jobs = prediction.read_after_batch(api, SyncJob()) if new else {}
+        if not any(map(mirrors.is_mirror, jobs.values())):
+            return
+        writers = read_writers(api)
+        for writer, change in new.items():
+            caused = losses.list_new(mirrors.list_losses(jobs, writers), mirrors.list_losses(jobs, [*writers, writer]))
+            writers.append(writer)
+            if not caused:
+                continue
+            # a restore may need the role
+            has_backups = writer.store not in api.expected(Datastore) and snapshots(api, writer.store, writer.namespace)
+            if not has_backups:
+                yield change.finding("path", caused[0].problem, caused[0].hint)
 
     def ready(self, api: Any, changes: Sequence[Any]) -> None:
         self._keys = [change.key for change in changes]

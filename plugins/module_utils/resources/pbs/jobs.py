@@ -6,18 +6,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ...api.connection import Api
+from ...core.changes import Change
 from ...core.effects import DESTROYS
-from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
 from ...core.kinds import BOOL, CALENDAR, INT, option_name
 from ...core.resource import Field, Item
-from ..relations import pruning
+from ..relations import losses, mirrors, prediction, pruning
 from ..relations.state import Items
 from ..retention import keeps_fewer
+from . import vanishing
 from .common import (
     AUTHID,
     COMMENT,
@@ -31,11 +33,11 @@ from .common import (
     TEXTS,
     BackupServerResource,
 )
-from .contents import inside
 from .datastores import Datastore
 from .keys import EncryptionKey
 from .settings import Remote
 
+_SCOPE = ("store", "ns", "max-depth", "remote", "remote-store", "remote-ns", "sync-direction", "group-filter")
 _KEY = Field("id", "Job ID.", **ID)
 _NAMESPACE = Field("ns", "Namespace, such as V(site/rack). The root namespace if unset.", **NAMESPACE)
 
@@ -62,8 +64,7 @@ def _retention(job: Item) -> dict[str, int]:
 
 def _moved(before: Item, after: Item) -> bool:
     """Whether a job works on other backups than before."""
-    scope = ("store", "ns", "max_depth", "remote", "remote_store", "remote_ns", "sync_direction", "group_filter")
-    return any(before.get(name) != after.get(name) for name in scope)
+    return any(before.get(name) != after.get(name) for name in map(option_name, _SCOPE))
 
 
 class PruneJob(BackupServerResource):
@@ -78,7 +79,8 @@ class PruneJob(BackupServerResource):
     )
     notes = (
         "A job without any C(keep_) option keeps all backups.",
-        "A job also prunes the namespaces below its own. The module warns if another job has a different retention there.",
+        "A job also prunes the namespaces below its own. The module refuses a change after which it removes backups"
+        " that the job of such a namespace keeps.",
         "Prune either on the backup server or in Proxmox VE (C(prune_backups) of the storage), not on both.",
     )
     examples = """
@@ -89,6 +91,7 @@ class PruneJob(BackupServerResource):
 """
 
     path = "/config/prune"
+    options = losses.OPTIONS
     key = _KEY
     fields = (
         Field("store", "Datastore to prune.", refers=Datastore, required=True),
@@ -107,6 +110,19 @@ class PruneJob(BackupServerResource):
         old, new = ({} if job.get("disable") else _retention(job) for job in (before, after))
         if keeps_fewer(old, new) or (new and _moved(before, after)):
             yield DESTROYS
+
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        yield from self._refuse_losses(api, changes, prediction.read_items(api, self))
+
+    def early_problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        return self._refuse_losses(api, changes, {})
+
+    def _refuse_losses(self, api: Api, changes: Sequence[Change], jobs: Mapping[str, Item]) -> Iterator[Finding]:
+        keep_options = [field.name for field in self.fields if field.name.startswith("keep-")]
+        yield from losses.refuse_conflicts(api, changes, (*_SCOPE, "disable", *keep_options))
+        after = prediction.apply_changes(self, jobs, changes)
+        yield from losses.refuse_new(api, changes, pruning.list_overlaps(jobs), pruning.list_overlaps(after))
 
     def cautions(self, state: Items, places: Mapping[str, str]) -> Iterable[Finding]:
         return pruning.overlapping(state.items(PruneJob), places)
@@ -152,25 +168,8 @@ class VerifyJob(BackupServerResource):
     )
 
 
-def _last_copy(api: Any, change: Any, job: Item) -> Iterable[Finding]:
-    """A push from an empty datastore, such as that of a rebuilt server, removes the whole copy (src/server/push.rs)."""
-    if api.expected(Remote) or api.expected(Datastore):
-        return
-    own, scan = f"/admin/datastore/{job['store']}", f"/config/remote/{job['remote']}/scan/{job['remote_store']}"
-
-    def has_groups(path: str, listing: str, option: str, top: str) -> bool:
-        spaces = [row["ns"] for row in api.get(f"{path}/{listing}") if inside(row["ns"], top)]
-        return any(api.get(f"{path}/groups", **{option: name or None}) for name in spaces)
-
-    try:
-        if not has_groups(own, "namespace", "ns", job.get("ns") or "") and has_groups(
-            scan, "namespaces", "namespace", job.get("remote_ns") or ""
-        ):
-            problem = f"{job['store']} has no backups, and the job would remove those on the remote {job['remote']}"
-            yield change.finding("remove_vanished", problem, "Set it to false until they are copied back")
-    except (ApiError, ConnectionLost) as error:
-        problem = f"cannot tell whether the job would remove the backups on the remote {job['remote']}: {error}"
-        yield change.finding("remove_vanished", problem, warning=True)
+def read_writers(api: Api) -> list[mirrors.Writer]:
+    return list(mirrors.list_writers(api.get("/access/acl")))
 
 
 class SyncJob(BackupServerResource):
@@ -179,7 +178,11 @@ class SyncJob(BackupServerResource):
     module = "pbs_sync_job"
     variable = "pbs_server_sync_jobs"
     description = ("Creates, changes and removes sync jobs, which copy backups between datastores or backup servers.",)
-    notes = ("M(baremetal.proxmox.pbs_remote) defines the other server.",)
+    notes = (
+        "M(baremetal.proxmox.pbs_remote) defines the other server.",
+        "The module refuses O(config[].remove_vanished) if the job could remove a namespace that others write to, or would"
+        " remove the copy of an empty source. If that depends on the other server, it has to be readable.",
+    )
     examples = """
 - name: Pull the VMs of another site every hour
   baremetal.proxmox.pbs_sync_job:
@@ -194,6 +197,17 @@ class SyncJob(BackupServerResource):
 """
 
     path = "/config/sync"
+    options = {
+        **losses.OPTIONS,
+        "empty_targets": {
+            "description": "IDs of the push jobs whose target is known to have no backups, so that it need not be readable"
+            " yet. The playbooks set this option.",
+            "type": "list",
+            "elements": "str",
+            "default": [],
+            "version_added": "0.8.0",
+        },
+    }
     key = _KEY
     fields = (
         Field("store", "Datastore on this server.", refers=Datastore, required=True),
@@ -283,8 +297,34 @@ class SyncJob(BackupServerResource):
                 yield change.finding("unmount_on_done", "only valid with run_on_mount")
             if change.to_set.get("resync-corrupt") and job.get("sync_direction") == "push":
                 yield change.finding("resync_corrupt", "only valid for sync_direction pull")
-            if job.get("sync_direction") == "push" and change.action != "delete" and DESTROYS in self.effects(change):
-                yield from _last_copy(api, change, job)
+        jobs = prediction.read_items(api, self)
+        has_mirror = any(map(mirrors.is_mirror, prediction.apply_changes(self, jobs, changes).values()))
+        refusals = list(self._refuse_losses(api, changes, jobs, read_writers(api) if has_mirror else []))
+        yield from refusals
+        if not refusals:
+            yield from self._protect_copies(api, changes)
+
+    def early_problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        return self._refuse_losses(api, changes, {}, [])
+
+    def _refuse_losses(
+        self, api: Api, changes: Sequence[Change], jobs: Mapping[str, Item], writers: Sequence[mirrors.Writer]
+    ) -> Iterator[Finding]:
+        after = prediction.apply_changes(self, jobs, changes)
+        before_losses, after_losses = mirrors.list_losses(jobs, writers), mirrors.list_losses(after, writers)
+        refusals = list(losses.refuse_new(api, changes, before_losses, after_losses))
+        yield from refusals or losses.refuse_conflicts(api, changes, (*_SCOPE, "remove-vanished", "owner"))
+
+    def _protect_copies(self, api: Api, changes: Sequence[Change]) -> Iterator[Finding]:
+        for change in changes:
+            before, job = _before_and_after(change)
+            if change.action == "delete" or DESTROYS not in self.effects(change):
+                continue
+            # check mode cannot read what an earlier module has not created
+            is_planned = job.get("remote") in api.expected(Remote) or job["store"] in api.expected(Datastore)
+            is_planned |= not job.get("remote") and job["remote_store"] in api.expected(Datastore)
+            if not is_planned and change.key not in api.options["empty_targets"]:
+                yield from vanishing.check(api, change, job, is_new_target=_moved(before, job))
 
     def write(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         """A call with the direction C(push) must not have C(resync-corrupt), not even as false."""

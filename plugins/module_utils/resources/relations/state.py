@@ -15,12 +15,13 @@ from typing import Any, Protocol
 
 from ...api.connection import Api
 from ...api.product import BACKUP_SERVER
-from ...core.changes import Wanted, read_present
+from ...core.changes import Wanted
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding
 from ...core.grouping import collecting
 from ...core.resource import Item, Resource
 from ..cluster import Guest
+from .prediction import read_items
 
 
 class Items(Protocol):
@@ -67,11 +68,11 @@ class Forecast:
         for check, (api, places) in self._due.items():
             # advice never fails a run, for example that of a token which may not read the other side
             with contextlib.suppress(ProxmoxError), collecting(show) as warn:
-                for finding in check(self._read_state(api), places):
+                for finding in check(self.read_state(api), places):
                     warn(finding)
         self._due.clear()
 
-    def _read_state(self, api: Api) -> Items:
+    def read_state(self, api: Api) -> Items:
         if api.client.product is BACKUP_SERVER:
             return LiveItems(api, self)
         # only a call with resources of a cluster gets this file (shipping/subjects.py)
@@ -92,7 +93,5 @@ class LiveItems:
         if (resource.since or resource.until) and not resource.known_in(self._api.client.version):
             return {}
         if resource not in self._items:
-            definition = resource()
-            present = read_present(definition, definition.rows(self._api))
-            self._items[resource] = {key: one.config(definition) for key, one in present.items()}
+            self._items[resource] = read_items(self._api, resource())
         return self._items[resource]

@@ -14,14 +14,16 @@ from ....module_utils.core.resource import Item
 from ....module_utils.node.interfaces import terms
 from ....module_utils.resources.jobs import BackupJob
 from ....module_utils.resources.pbs.jobs import PruneJob
-from ....module_utils.resources.relations import backup_jobs, guest_vlans, pruning
+from ....module_utils.resources.relations import guest_vlans, losses
 from ....module_utils.resources.sdn.objects import Vnet, Zone
 from ....module_utils.resources.storage import Storage
+from ...backups import conflicts
 from ...guests import ha_states
 from ..declared import DeclaredState
 from ..inventory import Host, Inventory
 from ..resources import HELD, readable
 from . import guests
+from .sync_retention import as_server
 
 
 def of_cluster(inventory: Inventory) -> Iterator[Finding]:
@@ -36,7 +38,7 @@ def of_cluster(inventory: Inventory) -> Iterator[Finding]:
         *guest_vlans.findings(state, short_places),
         *_vnets(state),
         *_power_states(first, items),
-        *_pruned_twice(inventory, state, first),
+        *_pruned_twice(inventory, first),
     ]
     for host in inventory:
         yield from (replace(finding, host=host.name) for finding in (*findings, *_own_vlans(state, host)))
@@ -81,31 +83,13 @@ def _own_vlans(state: DeclaredState, host: Host) -> Iterator[Finding]:
             yield from guest_vlans.of_network(state, [node], network, f"pve_network_interfaces[{name}]")
 
 
-def _pruned_twice(inventory: Inventory, state: DeclaredState, host: Host) -> Iterator[Finding]:
-    """Check the storages of pve_storage_definitions. For those of pve_backup_storages, this is an error of its own."""
-    for name, item in state.items(BackupJob).items():
-        storage = readable(host, Storage()).get(item.get("storage", ""), {})
-        server = _server(inventory, storage.get("server"))
-        job = backup_jobs.as_run(item, storage)
-        if not (server and job.keep and item.get("enabled", True)):
-            continue
-        prune_jobs = readable(server, PruneJob())
-        group = [
-            job,
-            *pruning.on_server(prune_jobs, storage.get("datastore", ""), storage.get("namespace", "")).values(),
-        ]
-        if pruning.defeat(group, group):
-            problem = f"{' and '.join(map(str, group))} prune the same backups on {server.name}"
-            if left := pruning.remains(group):
-                problem += f". Of a guest's backups, {left}"
-            yield Finding(f"{BackupJob.variable}[{name}]", problem, "Keep only one of them", warning=True)
-
-
-def _server(inventory: Inventory, address: str | None) -> Host | None:
-    for host in inventory.servers.values():
-        if address and address in (host.name, host.get("pbs_server_address"), host.connection.get("ansible_host")):
-            return host
-    return None
+def _pruned_twice(inventory: Inventory, host: Host) -> Iterator[Finding]:
+    if host.broken & {BackupJob.variable, Storage.variable}:
+        return
+    servers = [as_server(server) for server in inventory.servers.values() if PruneJob.variable not in server.broken]
+    for found in conflicts.list_double_pruning(host.values, servers):
+        job = found.loss.jobs[0]
+        yield from losses.as_findings([found.loss], {job: f"{BackupJob.variable}[{job}]"}, warning=True)
 
 
 RULES = (of_cluster, of_servers)

@@ -22,7 +22,7 @@ from ..inventory import Host, Inventory
 _VARIABLES = ("pbs_server_remotes", "pbs_server_sync_jobs", "pbs_server_prune_jobs")
 
 
-def _as_server(host: Host) -> Server:
+def as_server(host: Host) -> Server:
     addresses = {host.name, host.get("pbs_server_address"), host.connection.get("ansible_host")}
     return Server(host.name, set(filter(None, addresses)), host.values)
 
@@ -99,7 +99,7 @@ def _check_growth(
 
 def retention_of_copies(inventory: Inventory) -> Iterator[Finding]:
     hosts = [host for host in inventory.servers.values() if host.broken.isdisjoint(_VARIABLES)]
-    servers = {host.name: _as_server(host) for host in hosts if host.get("pbs_server_state") != "deleted"}
+    servers = {host.name: as_server(host) for host in hosts if host.get("pbs_server_state") != "deleted"}
     for server in servers.values():
         # the source of a pull job need not be in the inventory
         for job in server.entries("sync_jobs"):

@@ -114,7 +114,7 @@ CASES = {
                 "ionice": 8,
                 "protected": False,
             },
-            {"id": "db", "schedule": "sun 04:00", "vmid": ["100", 102], "storage": "local"},
+            {"id": "db", "schedule": "sun 04:00", "vmid": ["100", 102], "storage": "local", "enabled": False},
         ],
         changed={
             "id": "nightly",

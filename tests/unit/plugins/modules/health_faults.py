@@ -137,6 +137,11 @@ LINKS_UP = [{"ifname": name, "flags": ["UP"]} for name in ("e1", "e2", "bond0")]
 DHCP_ZONE = {SDN: "", "/etc/pve/sdn/.running-config": '{"zones": {"ids": {"lab": {"dhcp": "dnsmasq"}}}}'}
 EVPN_ZONE = sets("pve2.files", {SDN: "iface vrf_lab\n\tvrf-table auto\n"})
 NO_SESSION = {"l2VpnEvpn": {"peers": {"192.0.2.3": {"state": "Connect"}}}}
+ON_ONE_NODE = {"id": "nightly", "schedule": "daily", "storage": "nas", "node": "pve2", "vmid": "100"}
+PRUNE_JOBS = [
+    {"id": name, "store": "store1", "schedule": "daily", "keep-daily": days}
+    for name, days in (("long", 9), ("short", 2))
+]
 
 FAULTS = {
     "shutdown": ("not been started", sets("files", {shutdown_record.PATH: "{}"})),
@@ -251,6 +256,7 @@ FAULTS = {
     "ceph/RECENT_CRASH": ("Ceph: RECENT_CRASH", sets("checks", {"RECENT_CRASH": "HEALTH_WARN"})),
     "ceph/OSD_FULL/severe": ("Ceph: OSD_FULL", sets("checks", {"OSD_FULL": "HEALTH_ERR"})),
     "no-job/100": ("No backup job includes web", sets("api", {"/cluster/backup-info/not-backed-up": [{"vmid": 100}]})),
+    "backup-job/nightly": ("skips guest 100 on pve1", sets("api", {"/cluster/backup": [ON_ONE_NODE]})),
     "backup/100": ("No backup within 8d of 100 web", sets("backup", {"ctime": 1})),
     "latest-backup/100": ("damaged of web", sets("backup", FAILED)),
     "damaged/nas:backup/ct/100": ("is damaged", sets("backup", FAILED)),
@@ -268,6 +274,7 @@ FAULTS = {
         "has failed: no space",
         sets("api", {"/admin/gc": [{"store": "store1", "schedule": "daily", "last-run-state": "no space"}]}),
     ),
+    "job-conflict/pbs1/prune/long": ("prune the same backups", sets("api", {"/config/prune": PRUNE_JOBS})),
     "missing-chunks/pbs1/store1": ("has lost chunks", server_job_answers.lose_chunks),
     "job-warnings/pbs1/prune/old": ("ended with WARNINGS: 1", server_job_answers.prune_with_warning),
     "job-hangs/pbs1/sync/offsite": ("seems to hang", server_job_answers.stall_sync),

@@ -20,11 +20,11 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import Ceph
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
-from ansible_collections.baremetal.proxmox.plugins.module_utils.health import backup_server, server_jobs
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health import server_jobs
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands, machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware.devices import Devices
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.journal import Journal
-from ansible_collections.baremetal.proxmox.plugins.modules import node_info, usage_info
+from ansible_collections.baremetal.proxmox.plugins.modules import node_info, pbs_info, usage_info
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 
@@ -216,6 +216,7 @@ class Rack:
             resources += [{**nas, "node": name}]
         empty = "sdn/zones replication /cluster/ha/status/current /cluster/backup-info/not-backed-up /admin/gc"
         empty += " /admin/prune /admin/verify /admin/sync /admin/datastore /admin/datastore/store1/snapshots"
+        empty += " /cluster/backup /config/prune /config/sync"
         empty += " tasks /cluster/tasks /cluster/replication qemu lxc network storage/tank/content"
         answers = {
             **{name: [] for name in empty.split()},
@@ -309,7 +310,7 @@ class Rack:
         self.current = self.pve1
         hosts["pve1"]["__pve_verify_used"] = usage_info.usage(Client.local(reads=True), Journal(self.pve1).read())
         self.current = self.pbs1
-        health = backup_server.read(Client.local(BACKUP_SERVER, reads=True), self.pbs1)
+        health = pbs_info.read_health(Client.local(BACKUP_SERVER, reads=True), self.pbs1)
         hosts["pve1"]["__pve_verify_servers_health"] = {"results": [{"item": "pbs1", "health": health}]}
         return Run({"hostvars": Hostvars(hosts), **hosts["pve1"]}, DataLoader()).own
 

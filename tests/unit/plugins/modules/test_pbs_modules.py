@@ -57,6 +57,7 @@ def test_what_is_taken_away_is_a_list(monkeypatch: Any) -> None:
         PruneJob,
         {"config": [{"id": "a-job", "keep_daily": 7, "keep_last": None, "comment": None}]},
         ("GET", "/config/prune", {}, [before]),
+        ("GET", "/config/prune", {}, [before]),
         ("PUT", "/config/prune/a-job", sent, None),
         ("GET", "/config/prune", {}, [after]),
     )
@@ -74,6 +75,7 @@ def test_what_cannot_be_taken_away_gets_its_default(monkeypatch: Any) -> None:
         SyncJob,
         {"config": [{"id": "a-job", "store": "store1", "remote": "away", "remote_store": "far1"}], "state": "replaced"},
         VERSION,
+        (*listing, [before]),
         (*listing, [before]),
         ("PUT", "/config/sync/a-job", sent, None),
         (*listing, [{**job, "resync-corrupt": False, "digest": "e" * 64}]),

@@ -7,13 +7,12 @@
 from __future__ import annotations
 
 import pytest
-import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import DatacenterOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import BackupJob, ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations import cluster_state as live
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import FILES, fixture_api  # noqa: F401
@@ -27,14 +26,6 @@ rbd: ceph\n\tcontent images\n
 lvm: san\n\tvgname san\n\tshared 1\n\tnodes pve1,pve2\n
 lvmthin: local-lvm\n\tvgname pve\n\tthinpool data
 """
-BY_HAND = "vzdump: byhand\n\tschedule 01:00\n\tall 1\n\texclude 120\n\tstorage backup\n"
-ARCHIVE = {
-    "id": "archive",
-    "schedule": "sat 05:00",
-    "storage": "backup",
-    "vmid": [110],
-    "prune_backups": "keep-weekly=8",
-}
 TO_BOTH = "local: 150-0\n\ttarget pve2\n\nlocal: 150-1\n\ttarget pve3\n"
 TO_PVE2 = TO_BOTH.partition("\n\n")[0] + "\n"
 
@@ -67,49 +58,6 @@ def plan(api, monkeypatch, *steps, **options):
     result = api.run(start, steps=[{"step": "any", "modules": one} for one in steps], host="pve1", **options)
     assert {one["kind"] for one in result["planned"]} == {"change"}, result["planned"]
     return result
-
-
-@pytest.mark.parametrize(
-    ("options", "text"),
-    [
-        ({}, "(keep_weekly: 8) and job byhand with the storage's retention (keep_last: 3) back up guest 110"),
-        ({"prune_backups": {"keep_all": True}}, "about 3 to 4 will be kept, the oldest for 3 days"),
-        ({"vmid": None, "pool": "web"}, "back up guest 110"),
-        ({"vmid": None, "all": True, "node": "pve2"}, "back up the same guests"),
-        ({"storage": "alias"}, "to alias and backup"),
-        ({"vmid": [120]}, ""),
-        ({"vmid": None, "pool": "dns"}, ""),
-        ({"storage": "other"}, ""),
-        ({"enabled": False}, ""),
-        ({"prune_backups": None}, ""),
-        ({"prune_backups": {"keep_last": "3"}}, ""),
-        ({"prune_backups": None, "storage": "alias", "protected": True}, ""),
-        ({"prune_backups": None, "protected": True}, "fails once a guest has 4 protected backups"),
-        ({"storage": "other", "remove": False}, "fails once a guest has 8 backups"),
-        ({"storage": "usb", "vmid": None, "all": True}, "usb is not available on pve2, pve3"),
-    ],
-)
-def test_a_backup_job_beside_an_existing_one(api, options, text):
-    api.write("jobs.cfg", BY_HAND)
-    for check in (True, False, False):
-        assert_warns(api.module(BackupJob, config=[ARCHIVE | options], check=check), text)
-
-
-def test_a_job_that_the_run_removes_does_not_count(api):
-    api.write("jobs.cfg", BY_HAND)
-    assert_warns(api.module(BackupJob, config=[ARCHIVE], state="overridden", check=True), "")
-
-
-def test_the_plan_goes_by_the_new_retention_of_the_storage(api, monkeypatch):
-    api.write("jobs.cfg", BY_HAND)
-    storage = {"storage": {"config": [{"storage": "backup", "prune_backups": "keep-last=3,keep-weekly=8"}]}}
-    jobs = {"backup_job": {"config": [ARCHIVE | {"prune_backups": "keep-last=3,keep-weekly=8"}]}}
-    assert_warns(plan(api, monkeypatch, jobs), "backup_job[archive]: job archive")
-    assert_warns(plan(api, monkeypatch, storage | jobs), "")
-
-
-def test_the_example_of_backup_jobs_keeps_what_it_says(api):
-    assert_warns(api.module(BackupJob, **yaml.safe_load(BackupJob.examples)[0]["baremetal.proxmox.backup_job"]), "")
 
 
 @pytest.mark.parametrize(
@@ -209,25 +157,6 @@ def test_a_dict_that_drops_a_key(api, state, text):
     api.write("datacenter.cfg", "migration: secure,network=198.51.100.0/24\n")
     assert_warns(api.module(DatacenterOptions, config={"migration": {"type": "insecure"}}, state=state), text)
     assert api.writes == [("PUT", "/cluster/options", {"migration": "type=insecure"})]
-
-
-@pytest.mark.parametrize(
-    ("retention", "text"),
-    [("keep-last=2", "storage[backup].prune_backups: job byhand"), (None, "(keeps all)"), ("keep-weekly=8", "")],
-)
-def test_a_new_retention_of_a_storage_beside_unlisted_jobs(api, monkeypatch, retention, text):
-    weekly = "\nvzdump: weekly\n\tschedule sat\n\tpool web\n\tstorage backup\n\tprune-backups keep-weekly=8\n"
-    api.write("jobs.cfg", BY_HAND + weekly)
-    result = plan(api, monkeypatch, {"storage": {"config": [{"storage": "backup", "prune_backups": retention}]}})
-    result["warnings"] = [one for one in result["warnings"] if "as a whole" not in one]
-    assert_warns(result, text)
-
-
-def test_only_the_first_conflicts_get_a_forecast(api):
-    api.write("jobs.cfg", BY_HAND)
-    jobs = [ARCHIVE | {"id": f"only{vmid}", "vmid": [vmid]} for vmid in range(200, 205)]
-    warnings = api.module(BackupJob, config=jobs, check=True)["warnings"]
-    assert ["will be kept" in one for one in warnings] == [True, True, True, False, False]
 
 
 @pytest.mark.parametrize(("status", "attempts"), [(595, 1), (403, 2)])

@@ -45,6 +45,7 @@ CALLS = [
         ],
     ),
     ("GET", "/cluster/backup-info/not-backed-up", {}, [{"vmid": 104, "type": "lxc"}]),
+    ("GET", "/cluster/backup", {}, []),
     (
         "GET",
         "/nodes/pve1/qemu/110/config",
