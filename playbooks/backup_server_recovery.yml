@@ -32,12 +32,12 @@
 
 - name: Jobs and permissions of the backup servers
   ansible.builtin.import_playbook: backup_server.yml
-  vars: {pve_history_end: false, __pve_restoring: true}
+  vars: {pve_history_end: false}
   when: not ansible_check_mode
 
 - name: New secrets and fingerprint for the cluster
   ansible.builtin.import_playbook: backup.yml
-  vars: {pve_history_end: false, __pve_restoring: true}
+  vars: {pve_history_end: false}
   when: not ansible_check_mode
 
 - name: New secrets and fingerprint for file backups in guests

@@ -33,13 +33,13 @@
 - name: Hosts, cluster and Ceph
   ansible.builtin.import_playbook: restore_phases/before_resources.yml
   # The phases do not validate again
-  vars: &site {__pve_site: true, __pve_restoring: true}
+  vars: &site {__pve_site: true}
   when: &builds >-
     hostvars[query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve')) | first]['__pve_builds'] | default(false)
 
 - name: What the guests need
   ansible.builtin.import_playbook: resources.yml
-  vars: {__pve_site: true, __pve_restoring: true, __pve_before_guests: true}
+  vars: {__pve_site: true, __pve_before_guests: true}
   when: *builds
 
 - name: Bring the guests back

@@ -25,7 +25,7 @@
 - name: Hosts, cluster, Ceph and backup servers
   ansible.builtin.import_playbook: restore_phases/before_resources.yml
   # The phases do not validate again
-  vars: &site {__pve_site: true, __pve_restoring: true}
+  vars: &site {__pve_site: true}
   when: &builds >-
     hostvars[query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve')) | first]['__pve_builds'] | default(false)
 
@@ -46,7 +46,7 @@
 
 - name: What the guests need
   ansible.builtin.import_playbook: resources.yml
-  vars: {__pve_site: true, __pve_restoring: true, __pve_before_guests: true}
+  vars: {__pve_site: true, __pve_before_guests: true}
   when: *builds
 
 - name: Restore the guests

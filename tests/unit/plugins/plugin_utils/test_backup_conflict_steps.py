@@ -59,10 +59,18 @@ def test_backup_job_against_a_prune_job(keep, selection, conflicts):
     assert ("whole" in server_options("pbs_prune_job", **variables).get("conflicts", ())) is conflicts
 
 
-def test_recovery_refuses_no_job():
-    variables = {"pve_backup_jobs": [JOB], "pbs_server_sync_jobs": [MIRROR], "__pve_restoring": True}
-    assert backup.modules(host("pve1", **variables))["backup_job"]["recovering"]
-    assert server_options("pbs_sync_job", **variables)["recovering"]
+@pytest.mark.parametrize(
+    ("run", "is_recovering"),
+    [
+        ({"__pve_builds": True, "__pve_site": True}, True),
+        ({"pbs_server_recover": "pbs1"}, True),
+        ({"pbs_server_recover": "pbs1", "__pve_site": True}, False),
+    ],
+)
+def test_recovery_refuses_no_job(run, is_recovering):
+    variables = {"pve_backup_jobs": [JOB], "pbs_server_sync_jobs": [MIRROR], **run}
+    assert ("recovering" in backup.modules(host("pve1", **variables))["backup_job"]) is is_recovering
+    assert ("recovering" in server_options("pbs_sync_job", **variables)) is is_recovering
 
 
 @pytest.mark.parametrize(("stdout", "empty"), [("", ["mirror"]), ("/srv/far/vm/100/index.json.blob", None)])
