@@ -428,7 +428,10 @@ QUESTIONS = {
     "verify": ("pve_verify_notifications",),
     "restore": ("pve_restore_guests", "pve_restore_before", "pve_restore_replace"),
     "restore_site": ("pve_restore_confirm", "pve_restore_before", "pve_restore_exclude", "pve_restore_replace"),
-    "recover": tuple(f"pve_recover_{name}" for name in ("node", "confirm", "guests", "exclude", "host_key", "remove")),
+    "recover": (
+        *(f"pve_recover_{name}" for name in ("node", "confirm", "guests", "exclude", "host_key", "remove")),
+        "pve_power_offline",
+    ),
     "accept": ("pve_accept_confirm", "pve_accept_with_guests", "pve_accept_burn_in_minutes", "pve_accept_earlier"),
     "history": ("pve_history_object", "pve_history_runs"),
     "drill": ("pve_drill_guests", "pve_drill_count", "pve_drill_checks"),
@@ -439,6 +442,7 @@ QUESTIONS = {
 # No inventory can answer these
 CONSENTS = {"ceph_allow_wipe", "pbs_server_recover", "pve_power_confirm", "pve_restore_confirm"}
 CONSENTS |= {"pve_recover_node", "pve_recover_confirm", "pve_recover_remove", "pve_recover_host_key"}
+CONSENTS |= {"pve_accept_confirm", "pve_restore_replace"}
 
 
 def surveys() -> str:

@@ -10,6 +10,12 @@ breaking_changes:
     Correct its name.
   - upgrade.yml - no upgrade runs without the approval that it was given. Replace ``pve_plan_approved`` and ``pve_plan_file`` with
     ``pve_upgrade_plan_approved`` and ``pve_upgrade_plan_file``, and keep the former out of the inventory.
+  - install.yml - a working machine that is off is never erased by accident. Name the machines to install with
+    ``-e pve_install_confirm=pve1,pve2``.
+  - recover.yml - guests do not run twice because a BMC has failed. If it answers but does not cut the power, repair the access, or
+    turn the node off and pass ``-e pve_power_offline=NODE``.
+security_fixes:
+  - install.yml - the answer file only has a hash of the root password.
 bugfixes:
   - Validation - nested YAML aliases are refused or ignored at once, instead of hanging the playbook.
   - Validation - absent items of ``pve_ceph_settings`` require ``pve_ceph_mons``, without which nothing removes them.

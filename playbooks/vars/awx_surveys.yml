@@ -101,7 +101,7 @@ awx_surveys:
         type: text
       - question_name: pve_restore_replace
         question_description: Existing guests that may be replaced, each by VMID and name, such as 110 web. The current
-          data of these guests is lost. Only valid as an extra variable. Without an answer, the inventory decides.
+          data of these guests is lost. Only valid as an extra variable.
         variable: pve_restore_replace
         required: false
         type: text
@@ -130,7 +130,7 @@ awx_surveys:
         type: text
       - question_name: pve_restore_replace
         question_description: Existing guests that may be replaced, each by VMID and name, such as 110 web. The current
-          data of these guests is lost. Only valid as an extra variable. Without an answer, the inventory decides.
+          data of these guests is lost. Only valid as an extra variable.
         variable: pve_restore_replace
         required: false
         type: text
@@ -172,13 +172,20 @@ awx_surveys:
         variable: pve_recover_remove
         required: false
         type: text
+      - question_name: pve_power_offline
+        question_description: Hosts that are already powered off and should stay off, such as a broken node. Only as an
+          extra variable, it also lets recover.yml go on although the BMC of such a node fails. Without an answer, the inventory
+          decides.
+        variable: pve_power_offline
+        required: false
+        type: text
   accept:
     name: ''
     description: ''
     spec:
       - question_name: pve_accept_confirm
         question_description: The name of the cluster, as an extra variable. Setting it enables the failure stage, which
-          takes links down and resets a node. Without an answer, the inventory decides.
+          takes links down and resets a node.
         variable: pve_accept_confirm
         required: false
         type: text
@@ -265,8 +272,9 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_power_offline
-        question_description: Hosts that are already powered off and should stay off, such as a broken node. Without an
-          answer, the inventory decides.
+        question_description: Hosts that are already powered off and should stay off, such as a broken node. Only as an
+          extra variable, it also lets recover.yml go on although the BMC of such a node fails. Without an answer, the inventory
+          decides.
         variable: pve_power_offline
         required: false
         type: text
@@ -287,8 +295,9 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_power_offline
-        question_description: Hosts that are already powered off and should stay off, such as a broken node. Without an
-          answer, the inventory decides.
+        question_description: Hosts that are already powered off and should stay off, such as a broken node. Only as an
+          extra variable, it also lets recover.yml go on although the BMC of such a node fails. Without an answer, the inventory
+          decides.
         variable: pve_power_offline
         required: false
         type: text

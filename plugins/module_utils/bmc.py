@@ -10,7 +10,7 @@ import contextlib
 from dataclasses import asdict, replace
 from typing import Any
 
-from .bmc_clients.client import Client, State
+from .bmc_clients.client import Client, NoAnswer, State
 from .bmc_clients.ipmi import Ipmi
 from .bmc_clients.redfish import Redfish
 from .core.errors import InputError
@@ -53,7 +53,11 @@ def converge(module: Module) -> dict[str, Any]:
         raise InputError("boot_mode: HTTP boot needs uefi, found bios.")
     bmc = Ipmi(params) if params["protocol"] == "ipmi" else Redfish(params)
     with contextlib.closing(bmc):
-        bmc.open()
+        try:
+            bmc.open()
+        except NoAnswer as error:
+            error.fields["silent"] = not bmc.has_answered()
+            raise
         return _converge(module, bmc, mac)
 
 

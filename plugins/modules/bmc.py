@@ -145,6 +145,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+silent:
+  description: Whether the BMC has given no sign of life at all, as if the machine had no mains power.
+  returned: if the BMC does not answer
+  type: bool
+  version_added: 0.8.0
 already_inserted:
   description: Whether the drive had the image with exactly the URL O(media) before.
   returned: success

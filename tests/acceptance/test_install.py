@@ -118,8 +118,10 @@ class Site:
             "ANSIBLE_STDOUT_CALLBACK": "default",
             "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
         }
+        # a later -e overrides it
+        consent = f"--extra-vars=pve_install_confirm={','.join(self.hosts)}"
         return subprocess.Popen(
-            ["ansible-playbook", "-i", str(inventory), "playbooks/install.yml", *arguments],
+            ["ansible-playbook", "-i", str(inventory), "playbooks/install.yml", consent, *arguments],
             cwd=ROOT,
             env={**os.environ, **environment},
             stdin=subprocess.DEVNULL,
@@ -175,6 +177,9 @@ def test_bare_machines(site: Site) -> None:
     planned = notes(site.idle("--check"))
     assert planned.keys() == site.hosts.keys()
     assert all(disk in note for note in planned.values() for disk in site.variables["pve_install_disks"])
+
+    site.run("-e", "pve_install_confirm=").assert_refused("pve_install_confirm=pve1,pve2")
+    assert (site.bmc.writes, site.state.exists()) == ([], False)
 
     output = site.converge("-vvvv").output
     for number, machine in enumerate(site.machines, 1):

@@ -82,6 +82,7 @@ def inventory(rack, directory):
 def play(directory, *arguments, meanwhile=lambda _log: None):
     log = directory / "output"
     command = ["ansible-playbook", "-i", directory / "hosts.yml", "playbooks/install.yml", *arguments]
+    command += ["-e", '{"pve_install_confirm": "{{ groups.pve }}"}']
     settings = {**os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_TIMEOUT": "120"}
     with log.open("w") as file:
         run = subprocess.Popen(command, cwd=ROOT, env=settings, stdin=subprocess.DEVNULL, stdout=file, stderr=file)

@@ -25,7 +25,9 @@ class Stage:
 
 STAGES = (
     # The BMC emulator downloads one image at a time, and a request that waits for two others would time out
-    Stage("install", ("playbooks/install.yml", "--forks=1")),
+    Stage(
+        "install", ("playbooks/install.yml", "--forks=1", "--extra-vars", '{"pve_install_confirm": "{{ groups.pve }}"}')
+    ),
     Stage("site", ("playbooks/site.yml",)),
     Stage("unchanged", ("playbooks/install.yml", "playbooks/site.yml", "--diff"), may_change=False),
     Stage("accept", ("playbooks/accept.yml", "--tags=function")),

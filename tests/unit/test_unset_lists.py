@@ -104,7 +104,13 @@ def test_unknown_variable_stops_a_single_phase(tmp_path, variable):
 
 
 @pytest.mark.parametrize(
-    "consent", [{"pve_recover_confirm": "pve1"}, {"pve_accept_confirm": "test"}, {"pve_restore_replace": ["120 dns"]}]
+    "consent",
+    [
+        {"pve_recover_confirm": "pve1"},
+        {"pve_accept_confirm": "test"},
+        {"pve_install_confirm": "pve1"},
+        {"pve_restore_replace": ["120 dns"]},
+    ],
 )
 def test_consent_is_only_valid_as_an_extra_variable(tmp_path, consent):
     (error,) = validated(tmp_path, consent).errors

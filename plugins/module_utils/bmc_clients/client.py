@@ -68,6 +68,10 @@ class Client(ABC):
         """Log in and find the machine. Fail if it does not have the expected serial number."""
 
     @abstractmethod
+    def has_answered(self) -> bool:
+        """Tell whether the BMC has given any sign of life, which shows that the machine has mains power."""
+
+    @abstractmethod
     def close(self) -> None:
         """Log out: a BMC has only a few sessions."""
 

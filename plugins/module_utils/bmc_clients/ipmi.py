@@ -43,6 +43,7 @@ class _Declined(ProxmoxError):
 
 class Ipmi(Client):
     _connection: Any = None
+    _has_answered = False
 
     def open(self) -> None:
         for option, limit in _MOST_BYTES.items():
@@ -85,6 +86,7 @@ class Ipmi(Client):
             connection.ipmi_session.logout()
         if not answer or answer.get("error") in _SILENCE:
             raise self._no_answer()
+        self._has_answered = True
         if "error" in answer:
             hint = "Check user name and password, and whether the account may use IPMI as an operator."
             raise ProxmoxError(f"{self.name} refuses the login ({answer['error']}).", hint=hint)
@@ -93,6 +95,9 @@ class Ipmi(Client):
     def _no_answer(self) -> NoAnswer:
         hint = "Check its address, its network cable, the user name, and whether IPMI over LAN is enabled."
         return NoAnswer(f"{self.name} does not answer on UDP port {self.port or _PORT}.", hint=hint)
+
+    def has_answered(self) -> bool:
+        return self._has_answered
 
     def close(self) -> None:
         if self._connection:

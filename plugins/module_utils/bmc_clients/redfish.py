@@ -40,6 +40,9 @@ class Redfish(Client):
         self.product = Product(serial and serial.strip(), self.system.manufacturer, self.system.model)
         self.boot = NextBoot(self.service, self.system, self.params["boot_mode"], self.params["boot_url"])
 
+    def has_answered(self) -> bool:
+        return self.service.has_connected
+
     def close(self) -> None:
         self.service.log_out()
 

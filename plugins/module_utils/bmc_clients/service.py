@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import inspect
 import logging
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -17,6 +18,8 @@ from .answers import is_about_license
 from .client import NoAnswer
 
 _USE_IPMI = "Without Redfish, use IPMI: set pve_install_bmc_protocol: ipmi, or the option protocol."
+# The errors of urllib3, of which sushy only keeps the text
+_NOT_CONNECTED = re.compile(r"NewConnectionError|ConnectTimeoutError|NameResolutionError")
 
 
 class Service:
@@ -38,6 +41,7 @@ class Service:
         # ValueError: an answer that is not JSON
         self.unreadable = (sushy.exceptions.SushyError, ValueError)
         self.last_answer: Any = None
+        self.has_connected = False
         self.root: Any = None
         self._url = f"https://{params['address']}"
         self._login = sushy.auth.SessionOrBasicAuth(username=params["username"], password=params["password"])
@@ -52,6 +56,7 @@ class Service:
 
     def _remember(self, response: Any) -> None:
         self.last_answer = response
+        self.has_connected = True
 
     def log_in(self) -> list[Any]:
         """Return the systems."""
@@ -87,6 +92,9 @@ class Service:
         try:
             yield
         except self.errors.ConnectionError as error:
+            if not _NOT_CONNECTED.search(str(error)):
+                # such as a failed TLS handshake, or a connection that is dropped
+                self.has_connected = True
             if "CERTIFICATE_VERIFY_FAILED" in str(error):
                 hint = "Set the CA of the BMC, or turn off the validation of its certificate."
                 raise ProxmoxError(f"{self.name} has a certificate that is not trusted.", hint=hint) from error

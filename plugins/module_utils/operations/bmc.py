@@ -122,6 +122,11 @@ attributes:
   delegate_to: localhost
 """
     returns = """
+silent:
+  description: Whether the BMC has given no sign of life at all, as if the machine had no mains power.
+  returned: if the BMC does not answer
+  type: bool
+  version_added: 0.8.0
 already_inserted:
   description: Whether the drive had the image with exactly the URL O(media) before.
   returned: success

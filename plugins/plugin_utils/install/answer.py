@@ -17,6 +17,10 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
+from ansible.errors import AnsibleError
+from ansible.utils.encrypt import do_encrypt
+
+from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding
 from ...module_utils.node.hardware.serials import is_distinctive
 from ...module_utils.node.interfaces import terms
@@ -61,7 +65,6 @@ def answer(given: Mapping[str, Any]) -> dict[str, Any]:
     management = _Management(given)
     # without one, nobody knows it, and root logs in with a key
     password = str(given.get("pve_install_root_password") or secrets.token_urlsafe(24))
-    kind = "root-password-hashed" if HASH.fullmatch(password) else "root-password"
     filesystem = given["pve_install_filesystem"]
     disks: dict[str, Any] = {"filesystem": filesystem}
     if chosen := given.get("pve_install_disks"):
@@ -78,7 +81,7 @@ def answer(given: Mapping[str, Any]) -> dict[str, Any]:
                 "mailto": f"root@{name}",
                 # the role pve_host sets it
                 "timezone": "UTC",
-                kind: password,
+                "root-password-hashed": _hashed(password),
                 "root-ssh-keys": _keys(given),
                 "reboot-mode": methods.chosen(given.get("pve_install_method")).reboot_mode,
             },
@@ -93,6 +96,19 @@ def answer(given: Mapping[str, Any]) -> dict[str, Any]:
         },
         given.get("pve_install_answer") or {},
     )
+
+
+def _hashed(password: str) -> str:
+    """Whoever poses as the machine in its network can fetch the answer file."""
+    if HASH.fullmatch(password):
+        return password
+    try:
+        return str(do_encrypt(password, "sha512_crypt"))
+    except (AnsibleError, ValueError):
+        raise InputError(
+            "pve_install_root_password: this controller cannot hash a password.",
+            hint="Install the Python package passlib, or set the variable to a hash from 'openssl passwd -6'.",
+        ) from None
 
 
 def _keys(given: Mapping[str, Any]) -> list[str]:
@@ -228,10 +244,6 @@ def _method_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
     if method is not methods.MEDIA and serial and not is_distinctive(serial) and not given.get("pve_install_mac"):
         problem = f"'{serial}' is a factory default, so another machine that boots the installer could be erased"
         yield Finding("pve_install_serial", problem, "Set pve_install_mac")
-    password = str(given.get("pve_install_root_password") or "")
-    if method.over_network and password and not HASH.fullmatch(password):
-        problem = "during the installation, whoever poses as this machine in its network can read it"
-        yield Finding("pve_install_root_password", problem, "Use its hash: openssl passwd -6", warning=True)
 
 
 def _problems(given: Mapping[str, Any]) -> Iterator[Finding]:

@@ -141,7 +141,8 @@ def spared(host: Host) -> Work:
     if (reason := _system(host)) not in ("", "it answers on SSH") and not _again(host):
         yield Note(
             f"{host.name} is left alone, because it may have an operating system: {reason}."
-            " To install it again, set pve_install_reinstall and run with -e pve_allow_reinstall=true."
+            " To install it again, set pve_install_reinstall and run with -e pve_allow_reinstall=true"
+            f" -e pve_install_confirm={host.name}."
         )
 
 
@@ -171,8 +172,37 @@ def check(host: Host) -> Work:
     elif not (host.values.get(product.iso) or _image(host)):
         yield Problem(f"{host.name}: {product.iso}: required: the ISO image of {product.title} on the controller.")
     elif host.run.check_mode:
-        disks = " and ".join(host.values.get("pve_install_disks", ())) or "selected disks"
-        yield Note(f"Would install {host.name} on {disks}")
+        yield Note(f"Would install {host.name} on {_describe_disks(host)}")
+
+
+def _describe_disks(host: Host) -> str:
+    return " and ".join(host.values.get("pve_install_disks", ())) or "selected disks"
+
+
+def _is_confirmed(host: Host) -> bool:
+    names = {host.name}
+    if host.name in host.run.nodes:
+        names.add(host.values["pve_host_name"])
+    return not names.isdisjoint(host.values.get("pve_install_confirm", ()))
+
+
+@PHASE.step(reads=True)
+def consent(host: Host) -> Work:
+    """Nothing proves that a machine is bare: one that is off, and that this controller has never seen, looks the same."""
+    if _is_confirmed(host):
+        return
+    names = [name for name in host.run.play if wanted(host.run.host(name))]
+    command = f"ansible-playbook baremetal.proxmox.install -e pve_install_confirm={','.join(names)}"
+    if _again(host):
+        command += " -e pve_allow_reinstall=true"
+    if host.run.check_mode:
+        yield Note(f"To install {host.name}, run: {command}")
+    else:
+        yield Problem(
+            f"{host.name}: pve_install_confirm: the installer would erase {_describe_disks(host)}, and this variable does not"
+            " name the machine. It was not touched. A working machine that is off looks like a bare one, so check each name,"
+            f" and then run: {command}"
+        )
 
 
 @PHASE.step("install_answer")

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...module_utils.core.effects import Change
 from ...module_utils.core.findings import listed, missing
 from ...module_utils.core.lost_node import LOGIN_NEEDS_CLUSTER, advice
 from ...module_utils.core.parsers import read_list
@@ -250,23 +249,6 @@ def previews(host: Host) -> bool:
 def preview(host: Host) -> Work:
     """In check mode."""
     return _first_call(host)
-
-
-@PHASE.step("bmc")
-def cut_power(host: Host) -> Work:
-    if acts(host) and host.name in list_powered(host):
-        yield Call(power.bmc_options(host, power="off"), [Change("turn off", host.name)])
-
-
-@PHASE.step(reads=True)
-def dark(host: Host) -> Work:
-    """A machine without power has no BMC either."""
-    answer = host.answer("recover.cut_power") if host.name in list_powered(host) else {}
-    if "machine" in answer:
-        yield Note(f"{host.name} is off, as its BMC confirms.")
-    elif answer:
-        text = f"The BMC of {host.name} does not confirm that it is off: {answer.get('msg')}"
-        yield Call(returns={"warnings": [f"{text} The recovery goes on, because nothing else shows that it runs."]})
 
 
 @PHASE.step("node_recover")

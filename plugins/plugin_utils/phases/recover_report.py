@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ...module_utils.core.findings import listed
 from ...module_utils.core.lost_node import advice
-from . import hints, removal_edits
+from . import hints, recover_power, removal_edits
 from .context import Data, Host
 from .model import Note, Problem, Work
 from .recover import (
@@ -22,7 +22,6 @@ from .recover import (
     is_confirmed,
     is_rejoin,
     leader,
-    list_powered,
     named,
     node_names,
     situations,
@@ -58,16 +57,21 @@ def page(host: Host) -> Work:
     lines = [f"{name} {one}." for name, one in situations(host).items()]
     if is_rejoin(host):
         lines.append("It is set up as by site.yml, and rejoins under its name with the data on its other disks.")
-    for name in (name for name, one in situations(host).items() if one == OFF):
-        if name in list_powered(host):
-            lines.append(f"The BMC of {name} will cut its power.")
+    obstacles: list[Problem] = []
+    for lost in (host.run.host(name) for name, one in situations(host).items() if one == OFF):
+        if own := recover_power.list_obstacles(lost):
+            obstacles += own
         else:
-            lines.append(f"Make sure that {name} is off. If it is only disconnected, its guests will run twice.")
+            lines.append(recover_power.describe(lost))
+    if not acts(host):
+        lines += _describe(host, result)
+        lines += [f"Will {change}." for change in result.get("other_changes", ())]
+    if obstacles:
+        yield Problem("\n".join([*lines, *obstacles, "Nothing was changed."]))
+        return
     if acts(host):
         yield from map(Note, lines)
         return
-    lines += _describe(host, result)
-    lines += [f"Will {change}." for change in result.get("other_changes", ())]
     if host.run.check_mode:
         yield from map(Note, lines)
     if not is_confirmed(host):

@@ -127,6 +127,7 @@ REGISTERED = {
     "__pve_read",
     "__pve_reboot_kernels",
     "__pve_reboot_settings",
+    "__pve_recover_bmc",
     "__pve_recover_ceph_monitor_preview",
     "__pve_recover_ceph_quorum_preview",
     "__pve_recover_cut_power",

@@ -70,6 +70,7 @@ ONLY_EXTRA = {
     "pbs_hosts": _EARLY,
     "pve_guest_limit": "It limits a single run",
     "ceph_allow_wipe": "Consent to wipe disks is given for a single run",
+    "pve_install_confirm": "Consent to erase a machine is given for a single run",
     "pve_allow_reinstall": "Consent to erase installed machines is given for a single run",
     "pve_power_confirm": "Consent to shut the cluster down is given for a single run",
     "pve_recover_confirm": "Consent to give up a node is given for a single run",

@@ -83,6 +83,12 @@ argument_specs:
         description: >-
           URL of the prepared image for the BMCs, if they cannot load it from the controller over HTTPS. The image is
           C(proxmox.iso) in C(pve_install_directory).
+      pve_install_confirm:
+        type: list
+        elements: str
+        version_added: 0.8.0
+        description: >-
+          The machines that this run may erase and install, by their names in the inventory. Only valid as an extra variable.
       pve_install_reinstall:
         type: bool
         default: false

@@ -9,6 +9,9 @@
 - name: Check that the machine is off and that there is an image
   baremetal.proxmox.step: {name: install.check}
 
+- name: Require the consent to erase the machine
+  baremetal.proxmox.step: {name: install.consent}
+
 - name: Install
   block:
     - name: Offer the answer file

@@ -30,7 +30,9 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Hosts that are already powered off and should stay off, such as a broken node.
+        description: >-
+          Hosts that are already powered off and should stay off, such as a broken node. Only as an extra variable, it also
+          lets C(recover.yml) go on although the BMC of such a node fails.
       pve_power_bmc:
         type: dict
         description: BMC of the machine. By default, the BMC at C(pve_install_bmc_address), if any.

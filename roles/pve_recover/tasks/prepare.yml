@@ -1,5 +1,5 @@
 ---
-# The next task reports a BMC that does not answer
+# The next task judges a failure
 - name: Cut the power
   baremetal.proxmox.step: {name: recover.cut_power}
   delegate_to: localhost

@@ -21,6 +21,14 @@
   run_once: true
   register: __pve_recover_situation
 
+# The step recover.page judges a failure
+- name: Log in to the BMCs of the lost nodes
+  baremetal.proxmox.step: {name: recover.bmc}
+  delegate_to: localhost
+  become: false
+  register: __pve_recover_bmc
+  failed_when: false
+
 - name: Look for signs of life, and for the copies of each guest
   baremetal.proxmox.step: {name: recover.preview}
   check_mode: true

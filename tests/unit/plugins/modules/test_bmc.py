@@ -133,6 +133,13 @@ def test_a_bmc_that_does_not_answer(run: Run) -> None:
         address = f"127.0.0.1:{free.getsockname()[1]}"
         result = run(address=address)
     assert result["msg"].startswith(f"BMC {address} does not answer. Check its address")
+    assert result["silent"]
+
+
+def test_a_bmc_without_a_common_tls_protocol_is_not_silent(run: Run) -> None:
+    with FileServer({}) as plain_http:
+        result = run(address=plain_http.url.removeprefix("http://"))
+    assert (result["failed"], result["silent"]) == (True, False)
 
 
 def test_a_certificate_that_nobody_trusts(run: Run) -> None:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import subprocess
 import tomllib
 from pathlib import Path
 from typing import Any
@@ -24,7 +25,7 @@ HOST: dict[str, Any] = {
     "pve_install_mac": "52:54:00:AB:CD:EF",
     "pve_install_disks": ["/dev/disk/by-id/ata-DISK_A"],
     "pve_install_filesystem": "zfs",
-    "pve_install_root_password": "correct-horse",
+    "pve_install_root_password": "$6$salt$hash",
     "pve_install_ssh_keys": ["ssh-ed25519 AAAA admin"],
 }
 BOND = [
@@ -44,7 +45,7 @@ def test_a_whole_answer() -> None:
             "keyboard": "de",
             "mailto": "root@pve1.example.org",
             "timezone": "UTC",
-            "root-password": "correct-horse",
+            "root-password-hashed": "$6$salt$hash",
             "root-ssh-keys": ["ssh-ed25519 AAAA admin"],
             "reboot-mode": "power-off",
         },
@@ -71,18 +72,20 @@ def test_texts_of_all_kinds_are_toml() -> None:
     }
 
 
-@pytest.mark.parametrize(
-    "given, password",
-    [("$6$salt$hash", {"root-password-hashed": "$6$salt$hash"}), ("$more$money", {"root-password": "$more$money"})],
-)
-def test_a_password_or_its_hash(given: str, password: dict[str, str]) -> None:
-    made = answer({**HOST, "pve_install_root_password": given})["global"]
-    assert {key: value for key, value in made.items() if "password" in key} == password
+@pytest.mark.parametrize("password", ["$more$money", "pä'ss \"word\\"])
+def test_plain_password_is_hashed(password: str) -> None:
+    made = answer({**HOST, "pve_install_root_password": password})["global"]
+    assert [key for key in made if "password" in key] == ["root-password-hashed"]
+    salt = made["root-password-hashed"].removeprefix("$6$").rpartition("$")[0]
+    command = ["openssl", "passwd", "-6", "-salt", salt, "-stdin"]
+    expected = subprocess.run(command, input=password, capture_output=True, text=True, check=True).stdout
+    assert made["root-password-hashed"] == expected.strip()
 
 
 def test_without_a_password_there_is_one_that_nobody_knows() -> None:
-    first, second = (answer({**HOST, "pve_install_root_password": ""})["global"]["root-password"] for _ in range(2))
-    assert len(first) >= 32
+    given = {**HOST, "pve_install_root_password": ""}
+    first, second = (answer(given)["global"]["root-password-hashed"] for _ in range(2))
+    assert first.startswith("$6$")
     assert first != second
 
 
@@ -310,6 +313,6 @@ def test_a_factory_serial_number_would_erase_other_machines(method):
     assert list(problems(given | {"pve_install_method": method, "pve_install_mac": HOST["pve_install_mac"]})) == []
 
 
-def test_every_character_of_a_password_is_valid_toml():
-    made = answer({**HOST, "pve_install_root_password": "".join(map(chr, range(1, 300)))})
+def test_every_character_of_a_text_is_valid_toml():
+    made = answer({**HOST, "pve_install_ssh_keys": ["".join(map(chr, range(1, 300)))]})
     assert tomllib.loads(toml(made)) == made

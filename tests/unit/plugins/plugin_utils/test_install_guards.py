@@ -162,3 +162,34 @@ def test_silent_machine_that_is_on_is_not_turned_off(machine, power, our_image, 
     found = {"__pve_install_machine": {"machine": {"power": power}, "already_inserted": our_image, "identified": True}}
     problems = task(machine.run(**switches, **found), "install.check").problems
     assert ["pve1 is on, but does not answer on SSH" in one for one in problems] == [True] * refused
+
+
+BARE = {"__pve_install_found": {"system": None, "install": True}, "pve_install_disks": ["/dev/disk/by-id/ata-A"]}
+
+
+@pytest.mark.parametrize("switches", [{}, BOTH])
+@pytest.mark.parametrize("named", [None, "", "pve2", "pve11", "true"])
+def test_machine_that_is_not_named_is_not_erased(machine, named, switches):
+    (problem,) = task(machine.run(**BARE, **switches, pve_install_confirm=named), "install.consent").problems
+    assert "would erase /dev/disk/by-id/ata-A" in problem
+    assert "ansible-playbook baremetal.proxmox.install -e pve_install_confirm=pve1" in problem
+
+
+@pytest.mark.parametrize(
+    "named", [{"pve_install_confirm": "pve2,pve1"}, {"pve_install_confirm": "a", "pve_host_name": "a"}]
+)
+def test_named_machine_is_erased(machine, named):
+    found = task(machine.run(**BARE, **named), "install.consent")
+    assert (found.problems, found.notes) == ([], [])
+
+
+def test_check_mode_prints_the_command(machine):
+    run = machine.run(**BARE)
+    run.check_mode = True
+    found = task(run, "install.consent")
+    assert (found.problems, found.notes[0].endswith("-e pve_install_confirm=pve1")) == ([], True)
+
+
+def test_consent_comes_before_the_answer_file():
+    text = (Path(__file__).parents[4] / "roles/pve_install/tasks/install.yml").read_text()
+    assert text.index("install.consent") < text.index("install.offer") < text.index("install.boot")

@@ -10,6 +10,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.cluster.inventor
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import rejoining
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import READ, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.updates import request
 
 NODES = ["pve1", "pve2", "pve3"]
 LOGIN, SITUATION = "__pve_recover_login", "__pve_recover_situation"
@@ -139,6 +140,54 @@ def test_only_a_bmc_says_that_a_node_is_off():
     assert lines[0] == "pve3 does not answer." and lines[1].startswith("Make sure that pve3 is off.")
     confirmed = {"__pve_recover_cut_power": {"machine": {}}, "pve_power_bmc": BMC, "pve_recover_confirm": "pve3"}
     assert task(after_survey("pve3", **confirmed), "recover.dark").notes == ["pve3 is off, as its BMC confirms."]
+
+
+UNTRUSTED = {"msg": "BMC 192.0.2.203 has a certificate that is not trusted."}
+SILENT = {"msg": "BMC 192.0.2.203 does not answer.", "silent": True}
+ON = {"machine": {"power": "on"}}
+
+
+@pytest.mark.parametrize(("confirm", "check"), [("", False), ("", True), ("pve3", True), ("pve3", False)])
+@pytest.mark.parametrize("answer", [UNTRUSTED, SILENT | {"silent": False}])
+def test_bmc_that_answers_but_fails_stops_the_recovery(confirm, check, answer):
+    run = after_survey(pve_power_bmc=BMC, __pve_recover_bmc=answer, pve_recover_confirm=confirm, check=check)
+    (problem,) = task(run, "recover.page").problems
+    assert answer["msg"] in problem and "-e pve_power_offline=pve3" in problem
+    assert "will cut" not in problem
+
+
+@pytest.mark.parametrize(
+    ("answer", "line"),
+    [
+        (ON, "The BMC of pve3 will cut its power."),
+        ({"machine": {"power": "off"}}, "pve3 is off, as its BMC confirms."),
+        (SILENT, "The BMC of pve3 does not answer either. Make sure that pve3 is off."),
+    ],
+)
+def test_preview_logs_in_to_the_bmc(answer, line):
+    (call,) = task(after_survey("pve3", pve_power_bmc=BMC, check=True), "recover.bmc").calls
+    assert "power" not in call.arguments
+    found = task(after_survey(pve_power_bmc=BMC, __pve_recover_bmc=answer, check=True), "recover.page")
+    assert (found.problems, found.notes[1].startswith(line)) == ([], True)
+
+
+@pytest.mark.parametrize(
+    ("login", "cut", "stops"), [(ON, {"msg": "Timed out: it is on"}, True), (ON, SILENT, True), (SILENT, {}, False)]
+)
+def test_bmc_that_has_answered_must_cut_the_power(login, cut, stops):
+    answers = {"__pve_recover_bmc": login, "__pve_recover_cut_power": cut}
+    run = after_survey("pve3", pve_power_bmc=BMC, pve_recover_confirm="pve3", **answers)
+    assert bool(task(run, "recover.dark").problems) is stops
+
+
+@pytest.mark.parametrize(
+    ("named", "is_extra", "stops"), [("pve3", True, False), ("pve2", True, True), ("pve3", False, True)]
+)
+def test_node_that_was_turned_off_by_hand(monkeypatch, named, is_extra, stops):
+    monkeypatch.setattr(request, "load_extra_vars", lambda _loader: {"pve_power_offline": named} if is_extra else {})
+    answers = {"__pve_recover_bmc": UNTRUSTED, "__pve_recover_cut_power": UNTRUSTED}
+    run = after_survey("pve3", pve_power_bmc=BMC, pve_recover_confirm="pve3", pve_power_offline=named, **answers)
+    assert [bool(task(run, f"recover.{step}").problems) for step in ("page", "dark")] == [stops, stops]
 
 
 def test_addresses_of_a_node_that_is_back_are_not_probed():
