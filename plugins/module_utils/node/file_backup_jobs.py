@@ -18,6 +18,7 @@ JOB: dict[str, Any] = {
     "name": {"type": "str", "required": True},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
     "paths": _TEXTS,
+    "exclude_mounts": _TEXTS,
     "node_configuration": {"type": "bool", "default": False},
     "before": _TEXTS,
     "schedule": {"type": "str", "default": "daily"},
@@ -44,6 +45,7 @@ _LINE = r"[^\x00-\x1f]"
 _FORMS = {
     "name": (r"[A-Za-z0-9][A-Za-z0-9_-]{0,39}", "up to 40 letters, digits, '-' and '_'"),
     "paths": (rf"/{_LINE}*", "an absolute path"),
+    "exclude_mounts": (rf"/{_LINE}*", "an absolute path"),
     "schedule": (r"[A-Za-z0-9*][A-Za-z0-9*:,./~_ +-]*", "a calendar event such as daily or '02:30', in quotes"),
     "storage": (r"[A-Za-z][A-Za-z0-9._-]*", "a storage ID"),
     "repository": (r"\S+@\S+:[A-Za-z0-9_][A-Za-z0-9._-]*", "USER@REALM!TOKEN@SERVER:DATASTORE"),

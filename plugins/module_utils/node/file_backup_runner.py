@@ -28,10 +28,10 @@ import sys
 import tempfile
 import time
 import urllib.request
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from email.message import EmailMessage
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 JOBS = "/etc/baremetal-file-backup"
 RUNTIME = "/run/baremetal-file-backup"
@@ -39,6 +39,45 @@ DATABASE = "/var/lib/pve-cluster/config.db"
 NODE_PATHS = ("/etc", "/etc/pve")
 STORAGE_SECRETS = "/etc/pve/priv/storage"
 SENDMAIL = "/usr/sbin/sendmail"
+MOUNTS = "/proc/self/mountinfo"
+FSTAB = "/etc/fstab"
+_LOCAL_TYPES = frozenset(
+    [
+        "bcachefs",
+        "btrfs",
+        "exfat",
+        "ext2",
+        "ext3",
+        "ext4",
+        "f2fs",
+        "jfs",
+        "ntfs",
+        "ntfs3",
+        "reiserfs",
+        "tmpfs",
+        "vfat",
+        "xfs",
+        "zfs",
+    ]
+)
+# They have no data, or only that of an image which is a file elsewhere
+_VIRTUAL_TYPES = frozenset(
+    [
+        "binfmt_misc",
+        "cgroup",
+        "cgroup2",
+        "devpts",
+        "devtmpfs",
+        "fuse.lxcfs",
+        "mqueue",
+        "nsfs",
+        "proc",
+        "rpc_pipefs",
+        "squashfs",
+        "sysfs",
+    ]
+)
+_SYSTEM_DIRECTORIES = ("/dev", "/proc", "/run", "/sys", "/tmp")
 # pmxcfs computes these for each read, so they never have their announced size
 _VIRTUAL = (".clusterlog", ".debug", ".members", ".rrd", ".version", ".vmlist")
 _TAR = ("tar", "--create", "--gzip", "--sparse", "--acls", "--xattrs", "--one-file-system", "--no-unquote")
@@ -56,6 +95,14 @@ Job = dict[str, Any]
 
 class Failed(Exception):
     pass
+
+
+class Mount(NamedTuple):
+    """C(options): those of its file system."""
+
+    path: str
+    type: str
+    options: str = ""
 
 
 def load(name: str) -> Job:
@@ -88,6 +135,135 @@ def sources(job: Job) -> list[str]:
     if all(os.path.isdir(path) and not os.listdir(path) for path in paths):
         raise Failed(f"{', '.join(paths)} is empty, and empty backups would replace good ones. Is it mounted?")
     return list(dict.fromkeys(map(os.path.realpath, paths)))
+
+
+# -- file systems below the paths
+
+
+def _unescape(text: str) -> str:
+    return re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), text)
+
+
+def _is_within(path: str, directories: Iterable[str]) -> bool:
+    return any(Path(path).is_relative_to(directory) for directory in directories)
+
+
+def read_mounts() -> list[Mount]:
+    """Return the topmost mount of each mount point, parents first (proc_pid_mountinfo(5))."""
+    mounts = {}
+    for line in os.fsdecode(Path(MOUNTS).read_bytes()).splitlines():
+        fields, _dash, file_system = line.partition(" - ")
+        path, (kind, _source, options) = _unescape(fields.split(" ")[4]), file_system.split(" ", 2)
+        mounts[path] = Mount(path, kind, _unescape(options))
+    return sorted(mounts.values())
+
+
+def _is_wanted(path: str, job: Job, paths: Sequence[str]) -> bool:
+    """Return whether a mount point is below a listed path, and nothing that is left out lies between them."""
+    above = [listed for listed in paths if _is_within(path, [listed])]
+    if not above or "/.zfs/" in path:
+        return False
+    nearest = max(above, key=len)
+    excluded = map(os.path.realpath, job["exclude_mounts"])
+    if path != nearest and _is_within(path, excluded):
+        return False
+    own = [os.path.realpath(job["mount"])] if job["mount"] else []
+    between = [place for place in (*_SYSTEM_DIRECTORIES, *own) if not _is_within(nearest, [place])]
+    return not _is_within(path, between)
+
+
+def _has_own_data(mount: Mount, paths: Sequence[str]) -> bool:
+    """An overlay, such as that of a Docker container, shows files that are stored in its upper directory."""
+    upper = re.search(r"(?:^|,)upperdir=([^,]+)", mount.options)
+    if mount.type == "overlay" and upper:
+        return not _is_within(upper[1], paths)
+    return mount.type not in _VIRTUAL_TYPES
+
+
+def _list_subvolumes(top: str, mount_points: Collection[str]) -> Iterator[str]:
+    """A subvolume of Btrfs is a device of its own, even if it is not mounted."""
+    for directory, names, _files in os.walk(top):
+        names[:] = [name for name in names if os.path.join(directory, name) not in mount_points]
+        if directory != top and _is_other_device(directory):
+            yield directory
+
+
+def _is_other_device(directory: str) -> bool:
+    try:
+        return os.stat(directory).st_dev != os.stat(os.path.dirname(directory)).st_dev
+    except FileNotFoundError:
+        return False
+
+
+def list_file_systems(job: Job, paths: Sequence[str]) -> list[str]:
+    """Return the local file systems below the paths, at which tar and the client would stop. Raises Failed for others."""
+    mounts = read_mounts()
+    below = [mount for mount in mounts if mount.path not in paths and _is_wanted(mount.path, job, paths)]
+    below = [mount for mount in below if _has_own_data(mount, paths) and not os.path.isfile(mount.path)]
+    if others := [f"{mount.path} ({mount.type})" for mount in below if mount.type not in _LOCAL_TYPES]:
+        raise Failed(f"the backup would lack the contents of {', '.join(others)}. List each in paths or exclude_mounts")
+    found = [mount.path for mount in below]
+    for top in (*paths, *found):
+        holders = [mount for mount in mounts if _is_within(top, [mount.path])]
+        if holders and holders[-1].type == "btrfs":
+            subvolumes = _list_subvolumes(top, {mount.path for mount in mounts})
+            found += [path for path in subvolumes if path not in paths and _is_wanted(path, job, paths)]
+    return found
+
+
+# -- paths that have lost their content
+
+
+def _is_empty(path: str) -> bool:
+    if os.path.isdir(path):
+        with os.scandir(path) as entries:
+            return all(entry.name == "lost+found" for entry in entries)
+    return os.path.isfile(path) and not os.path.getsize(path)
+
+
+def _filled_file(job: Job) -> Path:
+    return Path(JOBS, f"{job['name']}.filled")
+
+
+def _list_unmounted() -> Iterator[str]:
+    """Yield the mount points that the system mounts when it starts, and that have no file system."""
+    mounted = {mount.path for mount in read_mounts()}
+    text = os.fsdecode(Path(FSTAB).read_bytes()) if os.path.exists(FSTAB) else ""
+    for path, options in re.findall(r"(?m)^[ \t]*[^#\s]\S*[ \t]+(/\S*)[ \t]+\S+[ \t]*(\S*)", text):
+        place = os.path.normpath(_unescape(path))
+        if place not in mounted and "noauto" not in options.split(","):
+            yield place
+
+
+def _read_filled(job: Job) -> list[str]:
+    file = _filled_file(job)
+    try:
+        return list(json.loads(file.read_text())["paths"])
+    except FileNotFoundError:
+        return []
+    except (ValueError, KeyError, TypeError):
+        raise Failed(f"{file} is damaged. Check that all paths have their data, and remove it") from None
+
+
+def require_content(job: Job, paths: Sequence[str]) -> None:
+    """Raise Failed for a path or a mount point below it that is empty, although it had content or should be mounted."""
+    volatile = {mount.path for mount in read_mounts() if mount.type == "tmpfs" and mount.path not in paths}
+    expected = sorted({*_read_filled(job), *_list_unmounted()} - volatile)
+    if emptied := [path for path in expected if _is_wanted(path, job, paths) and _is_empty(path)]:
+        raise Failed(
+            f"{', '.join(emptied)} is empty, and backups without its data would replace good ones. Is it mounted?"
+            " If it is empty on purpose, put something in it"
+        )
+
+
+def remember_content(job: Job, filled: Iterable[str]) -> None:
+    file = _filled_file(job)
+    partial = file.with_suffix(".partial")
+    with partial.open("w", encoding="utf-8") as output:
+        json.dump({"format": 1, "paths": list(filled)}, output)
+        output.flush()
+        os.fsync(output.fileno())
+    partial.replace(file)
 
 
 @contextlib.contextmanager
@@ -168,8 +344,9 @@ def pack(job: Job, paths: Sequence[str], stage: Path | None, file: Path) -> None
         os.fsync(output.fileno())
 
 
-def to_share(job: Job, paths: Sequence[str], stage: Path | None) -> str:
+def to_share(job: Job, paths: Sequence[str], file_systems: Sequence[str], stage: Path | None) -> str:
     """An archive gets its name when it is complete, and only then are old ones removed."""
+    paths = [*paths, *file_systems]
     with share(job):
         directory = Path(job["directory"])
         if inside := [path for path in paths if _contains(path, os.getcwd(), directory)]:
@@ -239,7 +416,7 @@ def archive_names(paths: Sequence[str]) -> dict[str, str]:
     return names
 
 
-def to_server(job: Job, paths: Sequence[str], stage: Path | None) -> str:
+def to_server(job: Job, paths: Sequence[str], file_systems: Sequence[str], stage: Path | None) -> str:
     if files := [path for path in paths if not os.path.isdir(path)]:
         raise Failed(f"{', '.join(files)} is not a directory, and a backup server only takes directories")
     environment, namespace, key = connection(job)
@@ -249,6 +426,8 @@ def to_server(job: Job, paths: Sequence[str], stage: Path | None) -> str:
     master = Path(STORAGE_SECRETS, f"{job['storage']}.master.pem")
     argv = ["proxmox-backup-client", "backup", *(f"{name}:{path}" for name, path in names.items())]
     argv += ["--backup-type", "host", "--backup-id", backup_id(job), *namespace]
+    for path in file_systems:
+        argv += ["--include-dev", path]
     argv += ["--crypt-mode", "encrypt" if key else "none", *key]
     argv += ["--master-pubkey-file", str(master)] if key and job["storage"] and master.exists() else []
     call(argv, env=environment, stdin=subprocess.DEVNULL)
@@ -275,8 +454,12 @@ def run(job: Job) -> None:
         if job["before"]:
             call(job["before"], stdin=subprocess.DEVNULL)
         paths = sources(job)
+        file_systems = list_file_systems(job, paths)
+        require_content(job, paths)
+        filled = [path for path in (*paths, *file_systems) if not _is_empty(path)]
         with database(job) as stage:
-            done = (to_share if job["mount"] or job["nfs"] else to_server)(job, paths, stage)
+            done = (to_share if job["mount"] or job["nfs"] else to_server)(job, paths, file_systems, stage)
+        remember_content(job, filled)
     _outcome(job["name"]).write_text(done)
     sys.stdout.write(f"{done}\n")
 

@@ -36,8 +36,12 @@ options:
         description: V(absent) removes the timer and the secrets of the job, and keeps its backups.
       paths:
         description: >-
-          Directories to back up. Tar archives can also include single files. File systems that are mounted below these paths
-          are not included.
+          Directories to back up. Tar archives can also include single files. Local file systems that are mounted below these
+          paths are included. The job fails for any other, until you list it here or in O(config[].exclude_mounts). It also fails
+          if a path or file system is empty that had content in the last backup.
+      exclude_mounts:
+        description: Leave out the file systems that are mounted on or below these directories.
+        version_added: 0.8.0
       node_configuration:
         description: Back up C(/etc), C(/etc/pve) and a consistent copy of the pmxcfs database.
       before:

@@ -14,6 +14,7 @@ import sqlite3
 import subprocess
 import tarfile
 import threading
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -76,12 +77,14 @@ class Host:
 @pytest.fixture(name="host")
 def fixture_host(tmp_path, monkeypatch):
     host = Host(tmp_path)
-    for name in ("JOBS", "RUNTIME", "DATABASE", "STORAGE_SECRETS"):
+    for name in ("JOBS", "RUNTIME", "DATABASE", "STORAGE_SECRETS", "MOUNTS", "FSTAB"):
         path = getattr(runner, name)
         monkeypatch.setattr(runner, name, str(tmp_path) + path)
     monkeypatch.setattr(
         file_backup, "runner", SimpleNamespace(**{**vars(runner), "JOBS": "/etc/baremetal-file-backup"})
     )
+    Path(runner.MOUNTS).parent.mkdir(parents=True)
+    Path(runner.MOUNTS).write_text("1 0 8:1 / / rw - ext4 /dev/sda1 rw\n")
     monkeypatch.setattr(runner, "host", lambda: "pve1")
     monkeypatch.setenv("PATH", f"{tmp_path}/usr/bin:{os.environ['PATH']}")
     monkeypatch.chdir(tmp_path)
