@@ -97,8 +97,8 @@ options:
       mounts:
         description:
           - Mount points by slot, C(mp0) to C(mp255). C(mp) is the path in the container. New volumes require C(storage)
-            and have a C(size) of V(8G) and C(backup=true) by default. Directories and devices of the host require
-            C(source), and are never backed up.
+            and have a C(size) of V(8G) by default. Listed volumes, and all volumes of a new clone, get C(backup=true)
+            if they lack that key. Directories and devices of the host require C(source), and are never backed up.
           - Keys are C(volume), C(storage), C(source), C(mp), C(idmap), C(size), C(acl), C(quota), C(replicate),
             C(ro), C(shared), C(backup), C(keepattrs) and C(mountoptions).
         type: dict

@@ -50,13 +50,46 @@ def test_new_volume_is_backed_up(site, mount, written):
         assert "mounts" not in str(site.module(Container, config=config, state=state, check=True)["changes"])
 
 
-def test_existing_volume_is_named_and_left_alone(site):
+def test_listed_volume_is_backed_up(site):
+    add(site, CT, f"{MOUNT}\nmp1: /mnt/data,mp=/data")
+    config = [{"vmid": 120, "mounts": {"mp0": {"mp": "/srv", "size": "1G"}, "mp1": {"mp": "/data"}}}]
+    result = site.module(Container, config=config)
+    ((_method, _path, written),) = site.writes
+    assert ("backup=1" in written["mp0"], "mp1" in written, result["warnings"]) == (True, False, [])
+    assert not site.module(Container, config=config)["changed"]
+
+
+def test_new_clone_is_backed_up(site):
+    volumes = {f"mp{number}": {"mp": f"/srv/{number}", "storage": "guests", "size": "1G"} for number in range(3)}
+    assert not site.module(Container, config=[{"vmid": 120, "mounts": volumes}])["failed"]
+    site.write(CT, site.read(CT).replace(",backup=1", ""))
+    clone = {"vmid": 130, "hostname": "copy", "clone": 120, "mounts": {"mp1": {"backup": False}, "mp2": {"size": "1G"}}}
+    result = site.module(Container, config=[clone])
+    assert not result["failed"], result["msg"]
+    mounts = site.module(Container, config=[{"vmid": 130}], state="gathered")["gathered"][0]["mounts"]
+    assert {slot: keys["backup"] for slot, keys in mounts.items()} == {"mp0": True, "mp1": False, "mp2": True}
+    assert not site.module(Container, config=[clone])["changed"]
+
+
+def test_adoption_changes_no_mount_point(site):
     add(site, CT, MOUNT)
-    result = site.module(Container, config=[{"vmid": 120, "mounts": {"mp0": {"mp": "/srv", "size": "1G"}}}])
+    gathered = site.module(Container, config=[{"vmid": 120}], state="gathered")["gathered"]
+    result = site.module(Container, config=Container().inventory_value(gathered))
+    assert (result["changed"], len(result["not_backed_up"])) == (False, 1)
+
+
+@pytest.mark.parametrize(("line", "item"), [("tags: a", {}), ("protection: 1", {"mounts": {"mp0": {"mp": "/srv"}}})])
+def test_unlisted_or_protected_volume_is_named_and_left_alone(site, line, item):
+    add(site, CT, f"{MOUNT}\n{line}")
+    result = site.module(Container, config=[{"vmid": 120, **item}])
     assert (result["changed"], site.writes) == (False, [])
     (note,) = result["not_backed_up"]
     assert note.startswith("Backups of container 120 dns leave out mp0 (/srv). Set backup: true")
     assert result["warnings"] == [f"{note}."]
+
+
+def test_volume_may_stay_out_of_backups(site):
+    add(site, CT, MOUNT)
     decided = site.module(Container, config=[{"vmid": 120, "mounts": {"mp0": {"mp": "/srv", "backup": False}}}])
     assert (decided["changed"], decided["warnings"]) == (True, [])
 

@@ -18,7 +18,7 @@ from ..fields import Part
 from ..options.definition import GuestDefinition, Keys, Values, is_copy
 from ..options.tags import select_maintenance_tags
 from ..slots import merged
-from . import create_only, defaults, volume_sizes
+from . import create_only, defaults, mount_backups, volume_sizes
 
 
 @dataclass(frozen=True)
@@ -41,6 +41,7 @@ def merge_item(definition: GuestDefinition, given: Values, present: Values | Non
     create_only.drop_unused_cloud_init(values, present or {})
     if present is not None:
         create_only.adapt_to_existing_guest(definition, values, present)
+        mount_backups.add_defaults(values, present)
     values = defaults.fill_in(definition.kind, values, present)
     if present:
         _merge_state(values, present)

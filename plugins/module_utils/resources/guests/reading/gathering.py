@@ -30,10 +30,21 @@ def make_entry(definition: GuestDefinition, item: Mapping[str, object]) -> tuple
     if entry.get("vmgenid", "0") != "0":
         # a rollback or a restore changes the generation ID, and no run may undo that
         entry["vmgenid"] = "1"
+    _keep_backup_gaps(entry)
     reasons = _drop_invalid_values(definition, entry)
     for finding in list(definition.check(entry)):
         reasons.update(_drop_refused_option(entry, finding))
     return {option: value for option, value in entry.items() if value != {}}, reasons
+
+
+def _keep_backup_gaps(entry: Values) -> None:
+    """A listed mount point would get C(backup), and an adoption changes nothing."""
+    mounts = get_table(entry, "mounts")
+    for slot in mounts:
+        keys = get_table(mounts, slot)
+        if "storage" in keys and "backup" not in keys:
+            keys["backup"] = True
+            entry["create_only"] = [*get_list(entry, "create_only"), f"mounts.{slot}.backup"]
 
 
 def _drop_invalid_values(definition: GuestDefinition, entry: Values) -> dict[str, str]:
