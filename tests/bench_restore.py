@@ -18,7 +18,7 @@ def main() -> None:
         for node in NODES:
             site.run(node, ["vzdump", "--all", "1", "--storage", "pbs"])
         site.rack.replace(*NODES)
-        restore = timed(lambda: site.converge(playbook="restore.yml"))
+        restore = timed(lambda: site.converge("-e", "pve_restore_confirm=rack", playbook="restore.yml"))
         row("restore.yml on new nodes", f"{restore:.1f} s")
         row("ratio restore / first run", f"{restore / first:.2f}")
 

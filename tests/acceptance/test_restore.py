@@ -126,6 +126,7 @@ def assert_check_mode_shows_backups(site):
 
 def test_whole_site_on_new_machines(site):
     guests, key = site.guests(), site.rack.directory / "backup.key"
+    confirmed = {"pve_restore_confirm": "rack"}
     for node in NODES:
         site.rack.cut(node)
     assert_check_mode_shows_backups(site)
@@ -134,17 +135,18 @@ def test_whole_site_on_new_machines(site):
 
     right = key.read_text()
     key.unlink()
-    assert [one.role for one in site.refused({}, "encryption_key_file", str(key)).failures] == ["pve_restore"]
+    assert [one.role for one in site.refused(confirmed, "encryption_key_file", str(key)).failures] == ["pve_restore"]
     assert not key.exists()
     key.write_text(json.dumps({**json.loads(right), "fingerprint": ":".join(["00"] * 32)}))
-    site.refused({}, "encryption_key_file", "00:00:00:00")
+    site.refused(confirmed, "encryption_key_file", "00:00:00:00")
     key.write_text(right)
     plan = site.play(playbook="plan.yml")
     assert points_to_restore(plan, "120 dns1"), plan.output
     assert_check_mode_shows_backups(site)
     site.run("pve1", ["test", "!", "-e", "/etc/pve"])
 
-    site.documented("restore.yml", without=(" -e", "--check"))
+    site.refused({}, "pve_restore_confirm")
+    site.documented("restore.yml", "pve_restore_confirm=rack")
     assert {vmid: row["name"] for vmid, row in site.guests().items()} == {
         vmid: row["name"] for vmid, row in guests.items()
     }

@@ -110,6 +110,7 @@ def test_unknown_variable_stops_a_single_phase(tmp_path, variable):
         {"pve_accept_confirm": "test"},
         {"pve_install_confirm": "pve1"},
         {"pve_restore_replace": ["120 dns"]},
+        {"pve_restore_confirm": "prod"},
     ],
 )
 def test_consent_is_only_valid_as_an_extra_variable(tmp_path, consent):

@@ -50,10 +50,13 @@ def choice(host: Host) -> Work:
         yield Problem(f"{host.name}: pve_restore_guests: names no guest. For the whole site, leave it out.")
     if _whole(host) and host.run.limited:
         yield Problem(f"{host.name}: the whole site cannot be restored with --limit. Set pve_restore_guests.")
-    if builds(host) and "pve_restore_confirm" in host.run.variables:
+    if builds(host):
         name = host.values.get("pve_cluster_name") or host.values["pve_host_name"]
         if host.values.get("pve_restore_confirm") != name:
-            yield Problem(f"{host.name}: pve_restore_confirm: expected the name of the cluster, '{name}'.")
+            yield Problem(
+                f"{host.name}: pve_restore_confirm: expected the name of the cluster, '{name}'. To restore the whole site, run"
+                f" with -e pve_restore_confirm={name}. For single guests, set pve_restore_guests."
+            )
 
 
 @PHASE.step("pbs_backup_info", reads=True)

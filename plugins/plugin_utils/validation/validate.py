@@ -75,6 +75,7 @@ ONLY_EXTRA = {
     "pve_power_confirm": "Consent to shut the cluster down is given for a single run",
     "pve_recover_confirm": "Consent to give up a node is given for a single run",
     "pve_accept_confirm": "Consent to reset a node is given for a single run",
+    "pve_restore_confirm": "Consent to restore the whole site is given for a single run",
     "pve_restore_replace": "Consent to replace a guest is given for a single run",
 }
 

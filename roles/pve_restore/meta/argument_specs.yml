@@ -45,8 +45,8 @@ argument_specs:
         type: str
         version_added: 0.4.0
         description: >-
-          Name of the cluster, or of a standalone node. If this variable is defined but is empty or does not match, the
-          playbook refuses to restore the whole site. A new AWX template requires it, except in check mode.
+          Name of the cluster, or of a standalone node. Required to restore the whole site, except in check mode.
+          Pass it with C(-e), because an inventory must not have it.
       pve_restore_site:
         type: bool
         description: >-

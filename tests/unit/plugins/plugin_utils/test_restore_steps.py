@@ -106,27 +106,26 @@ def test_exception_in_the_whole_site():
     [{"pve_restore_guests": []}, {"pve_restore_guests": None}, {"pve_restore_site": "no"}, {"ansible_limit": "pve1"}],
 )
 def test_nothing_never_means_everything(given):
-    assert step("restore.choice", **given).problems
+    assert step("restore.choice", pve_cluster_name="prod", pve_restore_confirm="prod", **given).problems
 
 
-@pytest.mark.parametrize("answer", ["", None, "lab", "pve1"])
-def test_whole_site_refuses_a_wrong_confirmation(answer):
-    given = {"pve_cluster_name": "prod", "pve_restore_confirm": answer}
-    assert step("restore.choice", **given).problems == [
-        "pve1: pve_restore_confirm: expected the name of the cluster, 'prod'."
-    ]
+@pytest.mark.parametrize("answer", [{}, *({"pve_restore_confirm": name} for name in ("", None, "lab", "pve1"))])
+def test_whole_site_requires_its_name(answer):
+    given = {"pve_cluster_name": "prod", **answer}
+    (problem,) = step("restore.choice", **given).problems
+    assert "run with -e pve_restore_confirm=prod" in problem
     assert not step("restore.choice", check=True, **given).problems
 
 
 @pytest.mark.parametrize(
     "given",
     [
-        {},
+        {"pve_restore_guests": "web"},
         {"pve_cluster_name": "prod", "pve_restore_confirm": "prod"},
         {"pve_restore_confirm": "pve1", "pve_host_name": "pve1"},
     ],
 )
-def test_whole_site_takes_its_name_or_no_confirmation(given):
+def test_confirmed_site_and_single_guests_are_restored(given):
     assert not step("restore.choice", **given).problems
 
 
