@@ -9,6 +9,11 @@
   strategy: ansible.builtin.linear
   tags: [always, verify]
   tasks:
+    - name: Say how to keep the new encryption keys
+      baremetal.proxmox.step: {name: backup.new_keys}
+      run_once: true
+      when: __pve_backup_keys is defined
+
     - name: Fail if a host is off, or the cluster is not healthy
       baremetal.proxmox.step: {name: verify.result}
       run_once: true

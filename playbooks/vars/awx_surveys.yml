@@ -110,9 +110,8 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_restore_confirm
-        question_description: Name of the cluster, or of a standalone node. If this variable is defined but is empty or
-          does not match, the playbook refuses to restore the whole site. A new AWX template requires it, except in check
-          mode.
+        question_description: Name of the cluster, or of a standalone node. Required to restore the whole site, except in
+          check mode. Pass it with -e, because an inventory must not have it.
         variable: pve_restore_confirm
         required: false
         type: text

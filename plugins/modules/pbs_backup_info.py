@@ -62,6 +62,7 @@ namespaces:
   description:
     - For each item of O(namespaces), its finished C(backups) of VMs and containers, or an C(error) if they are unknown.
     - C(fingerprint) is that of the encryption key. C(damaged) says that a verification has failed.
+    - C(keys) has the fingerprints of all encrypted backups, including those of hosts. It is null if they are unknown.
   returned: success
   type: list
   elements: dict
@@ -69,6 +70,7 @@ namespaces:
     - store: store1
       ns: rack
       error: null
+      keys: []
       backups:
         - vmid: 110
           type: qemu
@@ -107,13 +109,22 @@ _TYPES = {"vm": "qemu", "ct": "lxc"}
 def read(client: Client, store: str, ns: str) -> dict[str, Any]:
     """list_snapshots in src/api2/admin/datastore.rs: one without a manifest has no size."""
     if not client.installed:
-        return {"backups": [], "error": "Proxmox Backup Server is not installed"}
+        return {"backups": [], "keys": None, "error": "Proxmox Backup Server is not installed"}
     try:
         rows = client.get(f"/admin/datastore/{quote(store, safe='')}/snapshots", ns=ns or None)
     except errors.ApiError as error:
-        return {"backups": [], "error": error.reason}
+        return {"backups": [], "keys": [] if _is_missing(client, store, ns) else None, "error": error.reason}
     own = (row for row in rows if row["backup-type"] in _TYPES and str(row["backup-id"]).isdecimal() and "size" in row)
-    return {"backups": sorted(map(_backup, own), key=lambda one: (one["vmid"], one["time"])), "error": None}
+    backups = sorted(map(_backup, own), key=lambda one: (one["vmid"], one["time"]))
+    keys = sorted({row["fingerprint"] for row in rows if row.get("fingerprint")})
+    return {"backups": backups, "keys": keys, "error": None}
+
+
+def _is_missing(client: Client, store: str, ns: str) -> bool:
+    try:
+        return "" not in contents.namespaces(client, quote(store, safe=""), ns)
+    except errors.ApiError:
+        return False
 
 
 def future(client: Client, store: str, ns: str) -> dict[str, Any]:

@@ -65,6 +65,14 @@ storages:
     defined:
       description: Whether the cluster has this storage.
       type: bool
+    server:
+      description: Address of the server in the existing definition.
+      type: str
+      version_added: 0.8.0
+    datastore:
+      description: Datastore in the existing definition.
+      type: str
+      version_added: 0.8.0
     secret:
       description: Result of a login with the stored secret, V(works), V(refused), V(unreachable), or V(none) without a secret.
       type: str

@@ -3119,7 +3119,7 @@
           pve_alerts_mailto: [ops@example.org]
           pve_guests:
             - {name: vault, kind: container, vmid: 120, address: 192.0.2.31/24, storage: local, image: 'local:vztmpl/a.tar.zst'}
-          pve_backup_storages: [{storage: pbs, host: pbs1, datastore: store1, prune_backups: {keep_last: 3}}]
+          pve_backup_storages: [{storage: pbs, host: pbs1, pin: true, datastore: store1, prune_backups: {keep_last: 3}}]
     pbs:
       hosts:
         pbs1:
@@ -3148,7 +3148,7 @@
       a group that contains the nodes and the backup servers
     - >-
       pve1: pve_backup_storages[0].pin: pbs1 renews its ACME certificate by itself, and backups would fail until the next
-      run. Set pin: false, and server to a domain of the certificate
+      run. Set server to a domain of the certificate, and omit pin. An existing storage also needs recreate: true
 
 # ---- accept.yml
 

@@ -33,6 +33,7 @@ def _storage(wanted: Mapping[str, Any], row: Mapping[str, Any] | None, machine: 
     found: dict[str, Any] = {"defined": row is not None, "secret": "none", "reason": None, "encryption_key": None}
     if row is None:
         return found
+    found |= {"server": row.get("server"), "datastore": row.get("datastore")}
     found["encryption_key"] = str(row["encryption-key"]) if row.get("encryption-key") else None
     if secret := storage_secrets.read(machine, wanted["storage"], storage_secrets.PASSWORD):
         found["secret"], found["reason"] = _login(wanted, secret)

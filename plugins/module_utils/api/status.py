@@ -109,6 +109,7 @@ def _storages(client: Client, node: str) -> dict[str, Any]:
     for one in found:
         if one["storage"] in servers:
             one |= backup_proof.state(Machine(), servers[one["storage"]], active=one["active"])
+            one |= {key: servers[one["storage"]].get(key) for key in ("server", "datastore")}
     return {"storage": found, "definitions": config}
 
 

@@ -233,6 +233,8 @@ class StorageInfo(TypedDict, total=False):
     encryption_key: str | None
     tested: bool
     master_key_error: str | None
+    server: str
+    datastore: str
 
 
 class ZfsDiskInfo(TypedDict):

@@ -26,6 +26,7 @@ def storage_definitions(wanted: Sequence[Storage], observed: Observed, secrets: 
         one.definition(observed.fingerprints.get(one.server.name))
         | _secret(secrets.get((one.server.name, one.token)))
         | _keys(one, observed.state(one))
+        | ({"recreate": True} if one.leaves_address(observed.state(one)) else {})
         for one in wanted
     ]
 

@@ -7,12 +7,14 @@
 from __future__ import annotations
 
 import os
+import shlex
 from collections.abc import Callable
 from pathlib import Path
 
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import is_encrypted
 
+from ...module_utils.core import lasting
 from ...module_utils.core.errors import InputError
 from ..common import awx
 
@@ -37,6 +39,22 @@ def why_not_kept(path: str) -> str | None:
     """Return why a new key at this path would be lost, if it would."""
     if awx.disposable():
         return "the files of this job are deleted when it ends"
+    if lasting.is_temporary(path):
+        return "it is in a temporary directory"
     # the path itself only exists as a dangling link
     nearest = next(one for one in (Path(path), *Path(path).absolute().parents) if os.path.lexists(one))
     return None if nearest.is_dir() and os.access(nearest, os.W_OK | os.X_OK) else f"{nearest} is not writable"
+
+
+def advise_keeping(storage: str, path: str) -> str:
+    """Return what to do with a key that a run has just written."""
+    file = shlex.quote(path)
+    text = (
+        f"The encryption key of the storage {storage} is saved in {path}. Without it, no backup can be restored once the"
+        " cluster is lost."
+    )
+    if any(Path(directory, ".git").exists() for directory in Path(path).parents):
+        return (
+            f"{text} Encrypt and commit it: ansible-vault encrypt {file} && git add --force {file} && git commit {file}"
+        )
+    return f"{text} Encrypt it with `ansible-vault encrypt {file}`, and keep a copy on another machine."

@@ -18,11 +18,13 @@ class Observed:
     """C(fingerprints) and C(tokens), with their comments, are by server.
 
     C(storages): from M(storage_pbs_info) by name, None if the cluster has not been asked yet.
+    C(keys): by storage, those of the backups in its namespace, or None if they cannot be read. Only for some storages.
     """
 
     fingerprints: Mapping[str, str | None] = field(default_factory=dict)
     tokens: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     storages: Mapping[str, Any] | None = None
+    keys: Mapping[str, Sequence[str] | None] = field(default_factory=dict)
 
     @classmethod
     def read(cls, servers: Sequence[Mapping[str, Any]], storages: Mapping[str, Any] | None) -> Observed:

@@ -33,13 +33,20 @@ class BackupPlan:
     unsaved: list[Storage]
 
 
-def plan_backups(host: str, wanted: Sequence[Storage], variables: Mapping[str, Any], observed: Observed) -> BackupPlan:
+def plan_backups(
+    host: str,
+    wanted: Sequence[Storage],
+    variables: Mapping[str, Any],
+    observed: Observed,
+    *,
+    is_recovering: bool = False,
+) -> BackupPlan:
     """C(variables): those of C(host), a node of the cluster."""
     jobs = {"pve_backup_jobs": items_of(variables, "pve_backup_jobs")}
     new = [one.name for one in wanted if observed.state(one).get("secret") != "works"]
     servers = dict.fromkeys(one.server.name for one in wanted)
     return BackupPlan(
-        findings=list(_findings(host, wanted, variables, observed)),
+        findings=list(_findings(host, wanted, variables, observed, is_recovering=is_recovering)),
         accounts={name: _account([one for one in wanted if one.server.name == name], jobs, new) for name in servers},
         logins=[_login(one, observed.fingerprints.get(one.server.name)) for one in wanted],
         new=new,
@@ -48,7 +55,7 @@ def plan_backups(host: str, wanted: Sequence[Storage], variables: Mapping[str, A
 
 
 def _findings(
-    host: str, wanted: Sequence[Storage], variables: Mapping[str, Any], observed: Observed
+    host: str, wanted: Sequence[Storage], variables: Mapping[str, Any], observed: Observed, *, is_recovering: bool
 ) -> Iterator[Finding]:
     yield from (one for one in storages.findings(host, wanted, variables) if not one.warning)
     for one in wanted:
@@ -57,8 +64,25 @@ def _findings(
     for one in wanted:
         if one.key_file:
             yield from storages.key_findings(host, one, observed.state(one) if asked else None)
+        if one.key_missing and one.name in observed.keys and not observed.state(one).get("encryption_key"):
+            yield from storages.new_key_findings(host, one, observed.keys[one.name])
+        if asked and not is_recovering:
+            yield from storages.pin_findings(host, one, observed.state(one))
         if one.master_file and asked:
             yield from storages.master_findings(host, one, observed.state(one))
+
+
+def list_revocations(wanted: Sequence[Storage], variables: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Return the ACL entries that take the right to prune from those storages of one server that do not need it."""
+    jobs = {"pve_backup_jobs": items_of(variables, "pve_backup_jobs")}
+    needed: set[tuple[str, str]] = set()
+    grants = []
+    for storage in wanted:
+        own = storage.grants(storages.WRITES_AND_PRUNES)
+        grants += own
+        if storages.pruners(storage, jobs):
+            needed.update((grant["path"], grant["ugid"]) for grant in own)
+    return wanted[0].server.list_revocations(grant for grant in grants if (grant["path"], grant["ugid"]) not in needed)
 
 
 def _login(one: Storage, fingerprint: str | None) -> dict[str, Any]:

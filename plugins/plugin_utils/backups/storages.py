@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -33,7 +34,10 @@ PASSED = ("nodes", "disable", "prune_backups", "max_protected_backups", "recreat
 
 @dataclass(frozen=True)
 class Server:
-    """A backup server in the inventory. C(known): whether it is a host there; C(others): the hosts, if not; None: not set."""
+    """A backup server in the inventory. C(known): whether it is a host there; C(others): the hosts, if not; None: not set.
+
+    C(domains): those of its ACME certificate.
+    """
 
     name: str
     known: bool = True
@@ -43,6 +47,8 @@ class Server:
     others: Collection[str] = ()
     prune_jobs: Sequence[Mapping[str, Any]] = ()
     lists: frozenset[str] = frozenset()
+    domains: Sequence[str] = ()
+    acls: Sequence[Mapping[str, Any]] = ()
 
     @classmethod
     def read(cls, name: str, variables: Mapping[str, Any] | None) -> Server:
@@ -57,7 +63,32 @@ class Server:
             datastores=items_of(variables, "pbs_server_datastores"),
             prune_jobs=items_of(variables, "pbs_server_prune_jobs") or (),
             lists=frozenset(one for one in lists if variables.get(f"pbs_server_{one}") is not None),
+            domains=[str(row.get("domain")) for row in items_of(variables, "pbs_server_certificate_domains") or ()],
+            acls=items_of(variables, "pbs_server_acls") or (),
         )
+
+    def is_certified(self, address: str) -> bool:
+        """Return whether its ACME certificate is valid for a name."""
+        name = address.lower().rstrip(".")
+        wildcard = re.sub(r"^[^.]+", "*", name)
+        return any(domain.lower() in (name, wildcard) for domain in self.domains)
+
+    @property
+    def certified_address(self) -> str:
+        """A name in its ACME certificate if there is one, or else its address."""
+        if self.is_certified(self.address):
+            return self.address
+        for domain in self.domains:
+            if not domain.startswith("*"):
+                return domain
+        return self.address
+
+    def list_revocations(self, grants: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
+        """Return ACL entries that remove these grants, except those that C(pbs_server_acls) lists."""
+        keys = ("path", "ugid", "roleid")
+        listed = {tuple(str(entry.get(key)).rstrip("/") for key in keys) for entry in self.acls}
+        unique = dict.fromkeys(tuple(grant[key] for key in keys) for grant in grants)
+        return [{**dict(zip(keys, grant, strict=True)), "state": "absent"} for grant in unique if grant not in listed]
 
     def maintenance(self, datastore: str) -> bool:
         own = [one for one in self.datastores or () if one.get("name") == datastore]
@@ -87,7 +118,11 @@ class Storage:
 
     @property
     def address(self) -> str:
-        return self.get("server") or self.server.address
+        if self.get("server"):
+            return self.get("server")
+        if read_switch(self.item.get("pin")):
+            return self.server.address
+        return self.server.certified_address
 
     @property
     def token(self) -> str:
@@ -169,7 +204,25 @@ class Storage:
 
     @property
     def pinned(self) -> bool:
-        return read_switch(self.item.get("pin")) is not False
+        """By default, unless the server has an ACME certificate for the address, because each renewal would break a pin."""
+        pin = read_switch(self.item.get("pin"))
+        return not self.server.is_certified(self.address) if pin is None else pin
+
+    @property
+    def renewal_problem(self) -> Finding | None:
+        """Why backups will fail after the next renewal of the server's certificate."""
+        if not (self.server.domains and self.pinned):
+            return None
+        return Finding(
+            "pin",
+            f"{self.server.name} renews its ACME certificate by itself, and backups would fail until the next run",
+            "Set server to a domain of the certificate, and omit pin. An existing storage also needs recreate: true",
+        )
+
+    def leaves_address(self, known: Mapping[str, Any]) -> bool:
+        """Return whether the cluster has it under the server's address, although the default is an ACME domain."""
+        is_same = (known.get("server"), known.get("datastore")) == (self.server.address, self.get("datastore"))
+        return is_same and not self.get("server") and self.address != self.server.address
 
 
 def storages(config: Any, servers: Mapping[str, Server], user: str, cluster: str = "") -> list[Storage]:
@@ -270,7 +323,7 @@ def _of_storage(host: str, one: Storage, defined: Iterable[str]) -> Iterator[Fin
     elif one.key_to_save and os.path.isabs(one.key_file) and lasting.is_temporary(one.key_file):
         yield place.inside("encryption_key_file").finding(
             f"{one.key_file} is in a temporary directory, and without this key no backup can be restored",
-            "Choose a directory that lasts, or put the key in a vault. See docs/backup.md",
+            "No key is generated there. Choose a directory that lasts, or put the key in a vault. See docs/backup.md",
             warning=True,
         )
 
@@ -331,7 +384,27 @@ def live_findings(host: str, one: Storage, known: Mapping[str, Any], tokens: Map
         )
     if known.get("secret") == "unreachable":
         reason = str(known.get("reason") or "no answer").rstrip(".")
-        yield place.inside("server").finding(f"cannot reach the backup server at {one.address}: {reason}")
+        hint = f"To stay at {one.server.address}, set pin: true" if one.leaves_address(known) else ""
+        yield place.inside("server").finding(f"cannot reach the backup server at {one.address}: {reason}", hint)
+
+
+def pin_findings(host: str, one: Storage, known: Mapping[str, Any]) -> Iterator[Finding]:
+    """Refuse a new storage that is only pinned because its address is not in the ACME certificate."""
+    problem = one.renewal_problem
+    if problem and one.item.get("pin") is None and not known.get("defined"):
+        hint = "Set server to a domain of the certificate, or set pin: true"
+        yield Place(host, f"{STORAGES}[{one.name}].server").finding(problem.problem, hint)
+
+
+def new_key_findings(host: str, one: Storage, keys: Collection[str] | None) -> Iterator[Finding]:
+    """For a key that would be generated. C(keys): the fingerprints of the backups in its namespace, None if unreadable."""
+    place = Place(host, f"{STORAGES}[{one.name}]").inside("encryption_key_file")
+    hint = "Put the key of these backups there. To start with a new key, create one yourself, see docs/backup.md"
+    if keys is None:
+        yield place.finding(f"{one.key_file} does not exist, and {one.path} may have encrypted backups", hint)
+    elif keys:
+        problem = f"{one.key_file} does not exist, and a new key could not read the encrypted backups in {one.path}"
+        yield place.finding(f"{problem}, which need the key {min(keys)[:23]}", hint)
 
 
 def master_findings(host: str, one: Storage, known: Mapping[str, Any]) -> Iterator[Finding]:

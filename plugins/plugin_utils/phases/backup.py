@@ -9,6 +9,7 @@ from __future__ import annotations
 import base64
 import os
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
 from ...module_utils.core import master_key
@@ -16,13 +17,14 @@ from ...module_utils.core.effects import Change
 from ...module_utils.node.answer import NodeInfo, StorageInfo
 from ..backups.definitions import new_secrets, storage_definitions
 from ..backups.inventory import read_storages
+from ..backups.key_files import advise_keeping
 from ..backups.observed import Observed
-from ..backups.plan import BackupPlan, plan_backups
+from ..backups.plan import BackupPlan, list_revocations, plan_backups
 from ..backups.stagger import Window, spread
 from ..backups.storages import Storage
 from . import backup_conflicts, inner_servers, removals
 from .context import Data, Host, cached
-from .model import Call, Phase, Problem, Unknown, Work
+from .model import Call, Note, Phase, Problem, Unknown, Work
 
 PHASE = Phase("backup", title="resources")
 
@@ -80,9 +82,27 @@ def _observed(host: Host) -> Observed:
     )
 
 
+def _list_keys(host: Host) -> dict[str, list[str] | None]:
+    """Return the keys of the existing backups by storage. In check mode, a datastore may be yet to be created."""
+    answer = host.result("__pve_survivors") if host.run.planning else host.answer("backup.existing_keys")
+    by_place = {}
+    for result in answer.get("results", ()):
+        for namespace in result.get("namespaces", ()):
+            if namespace["keys"] is not None or not (host.run.check_mode or host.run.planning):
+                by_place[result["item"], namespace["store"], namespace["ns"]] = namespace["keys"]
+    keys = {}
+    for storage in storages_of(host):
+        place = (storage.server.name, storage.get("datastore"), storage.get("namespace"))
+        if place in by_place:
+            keys[storage.name] = by_place[place]
+    return keys
+
+
 @cached
 def _plan(host: Host) -> BackupPlan:
-    return plan_backups(host.name, storages_of(host), host.values, _observed(host))
+    observed = replace(_observed(host), keys=_list_keys(host))
+    is_recovering = backup_conflicts.is_recovering(host)
+    return plan_backups(host.name, storages_of(host), host.values, observed, is_recovering=is_recovering)
 
 
 @PHASE.decision
@@ -106,6 +126,17 @@ def logins(host: Host) -> Work:
     yield Call({"config": _plan(host).logins})
 
 
+@PHASE.step("pbs_backup_info", reads=True)
+def existing_keys(host: Host) -> Work:
+    """For the storages that would get a generated key."""
+    namespaces: dict[str, list[Data]] = {}
+    for storage in storages_of(host):
+        if storage.key_missing and not _observed(host).state(storage).get("encryption_key"):
+            place = {"store": storage.get("datastore"), "ns": storage.get("namespace")}
+            namespaces.setdefault(storage.server.name, []).append(place)
+    return (Call({"namespaces": places}, on=name) for name, places in namespaces.items())
+
+
 @PHASE.step(once=True)
 def check(host: Host) -> Work:
     yield from map(Problem, _plan(host).findings)
@@ -117,7 +148,10 @@ def check(host: Host) -> Work:
 
 @PHASE.step("resources", once=True, delegates=True, after=["backup.check"])
 def accounts(host: Host) -> Work:
-    return (Call({"config": config}, on=name) for name, config in _plan(host).accounts.items())
+    for name, config in _plan(host).accounts.items():
+        own = [storage for storage in storages_of(host) if storage.server.name == name]
+        entries = [*config["pbs_acl"]["config"], *list_revocations(own, host.values)]
+        yield Call({"config": {**config, "pbs_acl": {"config": entries}}}, on=name)
 
 
 @PHASE.step("storage", once=True, after=["backup.check", "backup.accounts"])
@@ -154,6 +188,15 @@ def key_files(host: Host) -> Work:
         change = Change("save", f"the encryption key of {one.name} on the controller as {one.key_file}")
         content = "" if host.run.check_mode else base64.b64decode(keys[one.name]).decode()
         yield Call({"content": content, "dest": one.key_file, "mode": "0600", "force": False}, [change])
+
+
+@PHASE.step(reads=True)
+def new_keys(host: Host) -> Work:
+    """Right after the keys are saved, and again at the end of site.yml."""
+    saved = {result["item"] for result in host.result("__pve_backup_keys").get("results", ())}
+    for storage in storages_of(host):
+        if storage.name in saved and not storage.key_missing:
+            yield Note(advise_keeping(storage.name, storage.key_file))
 
 
 def _testable(host: Host) -> dict[str, list[Storage]]:

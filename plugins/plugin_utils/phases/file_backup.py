@@ -8,14 +8,15 @@ from __future__ import annotations
 
 import base64
 import json
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
+from itertools import chain
 
 from ...module_utils.node.file_backup_jobs import key_text
 from ..backups import file_backups
 from ..backups.file_backups import VARIABLE, Account, Job
 from ..backups.inventory import read_storages
-from ..backups.storages import Storage
-from . import debian, guest
+from ..backups.storages import WRITES, Storage
+from . import debian, guest, survivors
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Work
 
@@ -58,13 +59,33 @@ def _of_guests(node: Host) -> Iterator[tuple[str, Job, Account | None]]:
                 yield name, job, account
 
 
+def _list_unused_accounts(node: Host, used: Collection[Account]) -> Iterator[Account]:
+    """Yield the accounts that the guests of the jobs may have from a job that is absent, or has another target."""
+    named = {name for job in node.values[VARIABLE] for name in job.get("guests") or ()}
+    if not named:
+        return
+    needed = {(account.storage.server.name, account.own.path) for account in used}
+    for listed in survivors.guests(node):
+        if listed.name not in named:
+            continue
+        for storage in _storages(node).values():
+            account = Account(storage, guest.host_name({"name": listed.name, "vmid": listed.vmid}))
+            if storage.server.name not in node.run.postponed and (storage.server.name, account.own.path) not in needed:
+                yield account
+
+
 @ACCOUNTS.step("resources", once=True, delegates=True, leaf=True)
 def accounts(host: Host) -> Work:
     servers: dict[str, list[Account]] = {}
     for _name, _job, account in _of_guests(host):
         if account:
             servers.setdefault(account.storage.server.name, []).append(account)
-    return (Call({"config": file_backups.needs(found)}, on=name) for name, found in servers.items())
+    configs = {name: file_backups.needs(found) for name, found in servers.items()}
+    for account in _list_unused_accounts(host, list(chain(*servers.values()))):
+        server = account.storage.server
+        entries = configs.setdefault(server.name, {"pbs_acl": {"config": []}})["pbs_acl"]["config"]
+        entries += [entry for entry in server.list_revocations(account.own.grants(WRITES)) if entry not in entries]
+    return (Call({"config": config}, on=name) for name, config in configs.items())
 
 
 def _own(host: Host) -> list[tuple[Job, Account | None]]:

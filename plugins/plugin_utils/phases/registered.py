@@ -51,6 +51,7 @@ REGISTERED = {
     "__pve_accept_watch",
     "__pve_accept_watched",
     "__pve_backup_accounts",
+    "__pve_backup_existing_keys",
     "__pve_backup_keys",
     "__pve_backup_known",
     "__pve_backup_server_copies",

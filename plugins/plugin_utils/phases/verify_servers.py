@@ -9,7 +9,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Iterator
 
-from ...module_utils.health.rows.backups import JobConflict
+from ...module_utils.health.rows.backups import JobConflict, PinnedStorage
 from ...module_utils.health.rows.machine import Unreachable
 from ...module_utils.health.sources.machine import bonds_in
 from ...module_utils.health.sources.source import Machines
@@ -17,7 +17,7 @@ from ...module_utils.health.table import Examination
 from ..backups.storages import Server
 from ..report import servers
 from ..verify.findings import of_machine, of_server_on_node
-from . import backup_conflicts
+from . import backup, backup_conflicts
 from .context import Data, Host, node_of
 from .model import Call, Phase, Work
 
@@ -74,14 +74,23 @@ def machine_name(host: Host, name: str) -> str:
     return servers.machine_name(name, healths(host).get(name, {}))
 
 
+def _read_inventory(host: Host) -> Iterator[object]:
+    """Yield the conflicts between the settings of the cluster and those of its servers."""
+    for twice in backup_conflicts.list_double_pruning(host):
+        yield JobConflict(twice.loss.jobs[0], twice.loss.problem, twice.loss.hint)
+    for storage in backup.storages_of(host):
+        if storage.item.get("pin") is None and (finding := storage.renewal_problem):
+            yield PinnedStorage(storage.name, finding.problem, finding.hint)
+
+
 def examine(host: Host, examination: Examination) -> None:
     for answer in _answers(host):
         if answer.get("unreachable") or answer.get("msg"):
             reason = f"cannot read the backup server: {' '.join(str(answer.get('msg')).split())}"
             examination.judge(Unreachable(reason), answer["item"], machine_name(host, answer["item"]))
     if healths(host):
-        for twice in backup_conflicts.list_double_pruning(host):
-            examination.judge(JobConflict(twice.loss.jobs[0], twice.loss.problem, twice.loss.hint))
+        for reading in _read_inventory(host):
+            examination.judge(reading)
     for name, found in healths(host).items():
         declared = Server.read(name, host.run.host(name).values)
         offline = [one["name"] for one in found["datastores"] if declared.maintenance(one["name"])]

@@ -33,7 +33,8 @@ argument_specs:
             type: str
             description: >-
               Address or name under which the nodes reach the backup server. Defaults to C(pbs_server_address) or
-              C(ansible_host) of the backup server.
+              C(ansible_host) of the backup server. With an ACME certificate and without C(pin=true), it defaults to a domain of
+              the certificate.
           port:
             type: int
             description: Port of the backup server. Defaults to 8007.
@@ -46,16 +47,16 @@ argument_specs:
             description: Name of the API token. Defaults to the storage ID.
           pin:
             type: bool
-            default: true
             description: >-
-              Trust the server certificate by its fingerprint. Set it to V(false) if a CA that the nodes trust issues and
-              renews the certificate.
+              Trust the server certificate by its fingerprint, instead of a CA that the nodes trust. Defaults to V(true), unless
+              C(server) is a domain of the server's ACME certificate.
           encryption_key_file:
             type: str
             no_log: false
             description: >-
               Encrypt backups with the key in this file on the controller, which may be encrypted with Ansible Vault. If the
-              file does not exist, Proxmox VE generates a key and the role saves it there, except in AWX.
+              file does not exist, Proxmox VE generates a key and the role saves it there, except in AWX, in a temporary
+              directory, or if the namespace has encrypted backups.
               Without the key, the backups cannot be restored.
           master_pubkey_file:
             type: str
@@ -113,7 +114,7 @@ argument_specs:
             type: str
             choices: [present, absent]
             default: present
-            description: V(absent) removes the timer and the secrets of the job, and keeps its backups.
+            description: V(absent) removes the timer and the secrets of the job, and with a guest's last job its permissions. Backups stay.
           guests:
             type: list
             elements: str
@@ -127,8 +128,14 @@ argument_specs:
             elements: str
             default: []
             description: >-
-              Directories to back up. Tar archives can also include single files. File systems that are mounted below these
-              paths are not included.
+              Directories to back up. Tar archives can also include single files. Local file systems that are mounted below
+              these paths are included. The job fails for any other, until you list it here or in C(exclude_mounts).
+          exclude_mounts:
+            type: list
+            elements: str
+            default: []
+            version_added: 0.8.0
+            description: Leave out the file systems that are mounted on or below these directories.
           node_configuration:
             type: bool
             default: false

@@ -18,3 +18,7 @@
   become: false
   run_once: true
   no_log: "{{ not ansible_check_mode }}"
+
+- name: Say how to keep the new keys
+  baremetal.proxmox.step: {name: backup.new_keys}
+  run_once: true

@@ -11,6 +11,13 @@
   run_once: true
   register: __pve_backup_known
 
+- name: Look for encrypted backups before a key is generated
+  baremetal.proxmox.step: {name: backup.existing_keys, item: "{{ item }}"}
+  loop: "{{ query('baremetal.proxmox.decided', 'backup.existing_keys') }}"
+  delegate_to: "{{ item }}"
+  run_once: true
+  register: __pve_backup_existing_keys
+
 - name: Check the backup servers and storages
   baremetal.proxmox.step: {name: backup.check}
   run_once: true

@@ -96,6 +96,15 @@ class JobConflict:
     hint: str
 
 
+@dataclass
+class PinnedStorage:
+    """A storage that pins a certificate which its server renews by itself."""
+
+    storage: str
+    problem: str
+    hint: str
+
+
 def first_of(names: Iterable[str], most: int) -> str:
     every = list(names)
     text = ", ".join(every[:most])
@@ -128,6 +137,18 @@ def no_job(reading: Guests, _context: Context) -> Faults:
 )
 def job_conflict(reading: JobConflict, _context: Context) -> Faults:
     yield Fault(reading.problem, {"job": reading.job}, reading.hint)
+
+
+@ROWS.add(
+    "pin/{storage}",
+    PinnedStorage,
+    title="A storage pins an ACME certificate, although the inventory does not say `pin: true`",
+    advice="Set its 'server' to a domain of the certificate",
+    left_out=NEEDS_INVENTORY,
+    lenient=True,
+)
+def pinned(reading: PinnedStorage, _context: Context) -> Faults:
+    yield Fault(f"storage {reading.storage}: {reading.problem}", {"storage": reading.storage}, reading.hint)
 
 
 @ROWS.add(

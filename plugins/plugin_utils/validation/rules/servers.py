@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ....module_utils.core.findings import Finding
 from ....module_utils.node.settings import OF_BACKUP_SERVER
-from ...common.switches import read_switch
+from ...backups import storages
 from ..inventory import Inventory
 from .addresses import interface_list
 
@@ -39,12 +39,11 @@ def renewals(inventory: Inventory) -> Iterator[Finding]:
     for host in inventory:
         for place, storage in host.items("pve_backup_storages"):
             server = inventory.servers.get(storage["host"])
-            if server and server.get("pbs_server_certificate_domains") and read_switch(storage.get("pin")) is not False:
-                yield place.inside("pin").finding(
-                    f"{server.name} renews its ACME certificate by itself, and backups would fail until the next run",
-                    "Set pin: false, and server to a domain of the certificate",
-                    warning=True,
-                )
+            if not server:
+                continue
+            described = storages.Server.read(server.name, {**server.connection, **server.values})
+            if problem := storages.Storage(storage, described, "").renewal_problem:
+                yield place.inside(problem.path).finding(problem.problem, problem.hint, warning=True)
 
 
 RULES = (on_nodes, interfaces, renewals)

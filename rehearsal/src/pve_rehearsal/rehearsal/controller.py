@@ -48,6 +48,8 @@ class Controller:
             **{name: value for name, value in os.environ.items() if name not in _NOT_PASSED},
             "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
             "PYTHONUNBUFFERED": "1",
+            # The twin's backup keys need not outlast it, wherever its home is
+            "PVE_LASTING_DIRECTORY": os.path.expanduser("~/.rehearsal"),
             "ANSIBLE_CONFIG": str(self._config),
             "ANSIBLE_COLLECTIONS_PATH": _collections(self._config),
             "ANSIBLE_INVENTORY": ",".join(map(str, sources)),

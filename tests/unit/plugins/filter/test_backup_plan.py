@@ -21,6 +21,11 @@ KEY = {"kdf": None, "data": "canary-key", "fingerprint": "e5:99"}
 PIN = [{"item": "pbs1", "fingerprint": "AA:BB"}]
 
 
+@pytest.fixture(autouse=True)
+def _lasting_keys(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("PVE_LASTING_DIRECTORY", str(tmp_path))
+
+
 def hosts(server: dict[str, Any] | None = None, **cluster: Any) -> dict[str, Any]:
     return {"pve1": cluster, "pbs1": {"ansible_host": "192.0.2.31", **(server or {})}}
 

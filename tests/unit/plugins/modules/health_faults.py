@@ -137,6 +137,10 @@ LINKS_UP = [{"ifname": name, "flags": ["UP"]} for name in ("e1", "e2", "bond0")]
 DHCP_ZONE = {SDN: "", "/etc/pve/sdn/.running-config": '{"zones": {"ids": {"lab": {"dhcp": "dnsmasq"}}}}'}
 EVPN_ZONE = sets("pve2.files", {SDN: "iface vrf_lab\n\tvrf-table auto\n"})
 NO_SESSION = {"l2VpnEvpn": {"peers": {"192.0.2.3": {"state": "Connect"}}}}
+PINNED_ACME = {
+    "pbs_server_certificate_domains": [{"domain": "pbs1.example.org"}],
+    "pve_backup_storages": [{"storage": "pbs", "host": "pbs1", "server": "192.0.2.31", "datastore": "store1"}],
+}
 ON_ONE_NODE = {"id": "nightly", "schedule": "daily", "storage": "nas", "node": "pve2", "vmid": "100"}
 PRUNE_JOBS = [
     {"id": name, "store": "store1", "schedule": "daily", "keep-daily": days}
@@ -257,6 +261,7 @@ FAULTS = {
     "ceph/OSD_FULL/severe": ("Ceph: OSD_FULL", sets("checks", {"OSD_FULL": "HEALTH_ERR"})),
     "no-job/100": ("No backup job includes web", sets("api", {"/cluster/backup-info/not-backed-up": [{"vmid": 100}]})),
     "backup-job/nightly": ("skips guest 100 on pve1", sets("api", {"/cluster/backup": [ON_ONE_NODE]})),
+    "pin/pbs": ("renews its ACME certificate", sets("demands", PINNED_ACME)),
     "backup/100": ("No backup within 8d of 100 web", sets("backup", {"ctime": 1})),
     "latest-backup/100": ("damaged of web", sets("backup", FAILED)),
     "damaged/nas:backup/ct/100": ("is damaged", sets("backup", FAILED)),

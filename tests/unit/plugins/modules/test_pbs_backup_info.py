@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.modules import pbs_backup_info
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
@@ -27,7 +28,7 @@ def test_only_finished_backups_of_guests(monkeypatch):
         snapshot("vm", "110", 9, size=8, verification={"state": "ok"}),
         snapshot("vm", "110", 10),
         snapshot("vm", "web", 3, size=2),
-        snapshot("host", "130", 3, size=2),
+        snapshot("host", "130", 3, size=2, fingerprint="ef:01"),
     ]
     result = run(monkeypatch, [{"store": "store1", "ns": "rack"}], [("GET", PATH, {"ns": "rack"}, rows)])
     keys = ("vmid", "type", "time", "size", "notes", "owner", "fingerprint", "damaged")
@@ -35,14 +36,21 @@ def test_only_finished_backups_of_guests(monkeypatch):
         dict(zip(keys, (110, "qemu", 9, 8, "", "rack@pbs!pbs", None, False), strict=True)),
         dict(zip(keys, (120, "lxc", 5, 7, "dns", "rack@pbs!pbs", "ab:cd", True), strict=True)),
     ]
-    assert result["namespaces"] == [{"store": "store1", "ns": "rack", "error": None, "backups": backups}]
+    place = {"store": "store1", "ns": "rack"}
+    assert result["namespaces"] == [{**place, "error": None, "backups": backups, "keys": ["ab:cd", "ef:01"]}]
     assert not result["changed"]
 
 
-def test_error_of_one_namespace_hides_no_other(monkeypatch):
-    calls = [("GET", PATH, {"ns": "gone"}, ApiError(400, "GET", PATH, "no such namespace")), ("GET", PATH, {}, [])]
+@pytest.mark.parametrize(("namespaces", "keys"), [([""], []), (["", "gone"], None)])
+def test_error_of_one_namespace_hides_no_other(monkeypatch, namespaces, keys):
+    calls = [
+        ("GET", PATH, {"ns": "gone"}, ApiError(400, "GET", PATH, "no such namespace")),
+        ("GET", "/admin/datastore/store1/namespace", {}, [{"ns": name} for name in namespaces]),
+        ("GET", PATH, {}, []),
+    ]
     result = run(monkeypatch, [{"store": "store1", "ns": "gone"}, {"store": "store1"}], calls)
     assert [(one["error"], one["backups"]) for one in result["namespaces"]] == [("no such namespace", []), (None, [])]
+    assert result["namespaces"][0]["keys"] == keys
 
 
 def test_machine_without_a_backup_server(monkeypatch):

@@ -1,0 +1,15 @@
+---
+breaking_changes:
+  - No encryption key is generated where it would be lost or useless, which is in a temporary directory, or for a namespace that has
+    encrypted backups. Choose a lasting path, or provide the key.
+  - Backups survive the renewal of a backup server's ACME certificate, because the cluster connects to its domain without a pin. Make
+    sure that the nodes resolve the domain and trust the CA, or set ``pin`` to true.
+  - The cluster loses ``DatastorePowerUser`` once Proxmox VE does not prune its backups, so it cannot delete them. For a job outside
+    the inventory that prunes, list the role in ``pbs_server_acls``.
+  - File backups include the local file systems below their paths, and fail for other mounts, or if a path has lost its content. List
+    what should stay out in ``exclude_mounts``.
+  - The listed mount points of a container, and all of a new clone, are backed up. To leave one out, set its ``backup`` to false.
+security_fixes:
+  - A guest's token loses its permissions on the backup server with the guest's last file backup job.
+minor_changes:
+  - A run that saves an encryption key ends with its path, and with the commands that encrypt and commit it.
