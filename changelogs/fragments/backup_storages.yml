@@ -9,6 +9,9 @@ breaking_changes:
   - File backups include the local file systems below their paths, and fail for other mounts, or if a path has lost its content. List
     what should stay out in ``exclude_mounts``.
   - The listed mount points of a container, and all of a new clone, are backed up. To leave one out, set its ``backup`` to false.
+  - A ``master_pubkey_file`` that does not exist is refused for a storage without a master key, instead of being ignored. Provide the file.
+  - A new S3 datastore that would not read its bucket cannot lose the backups there. Set ``reuse_datastore`` to true or false.
+  - ``move_volumes`` cannot break a guest's replication. Choose a ZFS storage that the target has, or set ``replicate`` to false.
 security_fixes:
   - A guest's token loses its permissions on the backup server with the guest's last file backup job.
 minor_changes:

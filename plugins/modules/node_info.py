@@ -382,7 +382,7 @@ node:
         - Storages of this node, each with C(storage), C(type), C(enabled), C(active), C(error), and C(encryption_key), the
           fingerprint of the key for backups.
         - Those on a backup server also have C(tested), whether a backup has worked with their present settings and keys, and
-          C(master_key_error), why their master key must not be used, and their C(server) and C(datastore).
+          C(master_key_error), why their master key must not be used, C(has_master_key), C(server) and C(datastore).
       type: list
       elements: dict
     zfs:

@@ -73,6 +73,10 @@ storages:
       description: Datastore in the existing definition.
       type: str
       version_added: 0.8.0
+    has_master_key:
+      description: Whether the existing definition has a master key.
+      type: bool
+      version_added: 0.8.0
     secret:
       description: Result of a login with the stored secret, V(works), V(refused), V(unreachable), or V(none) without a secret.
       type: str

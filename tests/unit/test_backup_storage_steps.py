@@ -56,6 +56,13 @@ def test_no_key_is_generated_beside_encrypted_backups(key, keys, text):
     assert [text in problem for problem in backup.check(node(storage, results=answer))] == [True] * bool(text)
 
 
+@pytest.mark.parametrize("has_master_key", [False, True])
+def test_missing_master_key_is_not_ignored(key, has_master_key):
+    known = OLD | {"encryption_key": "e5:99", "has_master_key": has_master_key}
+    problems = backup.check(node({"master_pubkey_file": str(key)}, known))
+    assert ["does not exist" in problem for problem in problems] == [True] * (not has_master_key)
+
+
 def test_server_is_not_asked_if_there_is_a_key(key):
     storage = {"encryption_key_file": str(key)}
     assert list(backup.existing_keys(node(storage, {"encryption_key": "e5:99"}))) == []

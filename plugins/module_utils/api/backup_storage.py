@@ -34,6 +34,7 @@ def _storage(wanted: Mapping[str, Any], row: Mapping[str, Any] | None, machine: 
     if row is None:
         return found
     found |= {"server": row.get("server"), "datastore": row.get("datastore")}
+    found["has_master_key"] = bool(row.get("master-pubkey"))
     found["encryption_key"] = str(row["encryption-key"]) if row.get("encryption-key") else None
     if secret := storage_secrets.read(machine, wanted["storage"], storage_secrets.PASSWORD):
         found["secret"], found["reason"] = _login(wanted, secret)

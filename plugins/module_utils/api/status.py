@@ -110,6 +110,7 @@ def _storages(client: Client, node: str) -> dict[str, Any]:
         if one["storage"] in servers:
             one |= backup_proof.state(Machine(), servers[one["storage"]], active=one["active"])
             one |= {key: servers[one["storage"]].get(key) for key in ("server", "datastore")}
+            one["has_master_key"] = bool(servers[one["storage"]].get("master-pubkey"))
     return {"storage": found, "definitions": config}
 
 

@@ -235,6 +235,7 @@ class StorageInfo(TypedDict, total=False):
     master_key_error: str | None
     server: str
     datastore: str
+    has_master_key: bool
 
 
 class ZfsDiskInfo(TypedDict):

@@ -412,7 +412,8 @@ def master_findings(host: str, one: Storage, known: Mapping[str, Any]) -> Iterat
     place = Place(host, f"{STORAGES}[{one.name}]").inside("master_pubkey_file")
     if not one.key_file and not known.get("encryption_key"):
         yield place.finding("only valid for an encrypted storage", "Set encryption_key_file")
-    if not known.get("defined") and not os.path.exists(one.master_file):
+    keeps_its_own = known.get("defined") and known.get("has_master_key", True)
+    if not keeps_its_own and not os.path.exists(one.master_file):
         yield place.finding(f"{one.master_file} does not exist")
 
 

@@ -20,7 +20,7 @@ from ...guests.options import parse_options
 from ...view.cluster import ClusterView
 from ..access.pool_losses import PoolLosses
 from ..backups import guards
-from ..replication.copies import warn_of_failing_jobs
+from ..replication.copies import refuse_failing_jobs
 from ..replication.removal import ReplicaRemoval
 from .checks import (
     addresses,
@@ -156,7 +156,7 @@ class Review:
         # Proxmox refuses to add a volume that cannot be replicated, but not to move one there
         replicated = {slot: storage for slot, storage in plan.moves.items() if plan.to_set.disks[slot].replicate}
         if replicated:
-            for finding in warn_of_failing_jobs(self._view, self._view.list_jobs(plan.vmid), replicated):
+            for finding in refuse_failing_jobs(self._view, self._view.list_jobs(plan.vmid), replicated):
                 yield finding.inside("move_volumes").inside(plan.where)
         yield from _run_checks([settings.check_unreadable_slots, start.check_start], [plan], self._view)
 

@@ -309,8 +309,8 @@ class Datastore(BackupServerResource):
                     yield change.finding("overwrite_in_use", problem, f"Set it. {_EMPTY_CACHE}")
                 else:
                     # a datastore that was removed leaves its backups, but no marker
-                    hint = f"Set it if the bucket has any under this name. {_EMPTY_CACHE}"
-                    yield change.finding("backend", problem, hint, warning=True)
+                    hint = f"Set it to true if the bucket has any under this name, or else to false. {_EMPTY_CACHE}"
+                    yield change.finding("backend", problem, hint, warning="reuse-datastore" in new)
             # the server would remove its jobs and ACL entries first, and then leave it unusable
             if change.action == "delete" and any(api.get(f"/admin/datastore/{change.key}/active-operations").values()):
                 yield change.finding("", "cannot be removed while it is in use", "Wait until its tasks have ended")

@@ -11,7 +11,7 @@ volume with the old name. A replica is only deleted while the guest's node has t
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ...api.connection import Api
 from ...core.findings import Finding, listed
@@ -36,6 +36,25 @@ def warn_of_failing_jobs(view: ClusterView, jobs: Collection[Job], storages: Map
                 problem = f"replication job {job.id} will fail, because {slot} goes to {storage}"
                 hint = f"Choose a ZFS storage that {job.target} has too, set replicate: false, or remove the job"
                 yield Finding("", problem, hint, warning=True)
+
+
+def refuse_failing_jobs(view: ClusterView, jobs: Collection[Job], storages: Mapping[str, str]) -> Iterator[Finding]:
+    """A disabled job, and one that the same call removes or disables, only gets the warning."""
+    for job in jobs:
+        is_needed = job.enabled and not _ends_in_batch(view, job)
+        for finding in warn_of_failing_jobs(view, [job], storages):
+            yield replace(finding, warning=not is_needed)
+
+
+def _ends_in_batch(view: ClusterView, job: Job) -> bool:
+    for part in view.api.forecast.parts if view.api.forecast else ():
+        if part.name != "replication_job":
+            continue
+        for item in part.wanted:
+            if item.key == job.id:
+                return bool(item.absent or part.removes or item.values.get("disable"))
+        return bool(part.params["state"] == "overridden")
+    return False
 
 
 @dataclass(frozen=True)

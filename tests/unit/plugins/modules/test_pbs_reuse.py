@@ -140,6 +140,13 @@ def test_files_that_a_refresh_leaves_alone_do_not_prevent_it(gateway, tmp_path, 
     assert server.writes[0][2].get("reuse-datastore") == "1"
 
 
+def test_bucket_that_would_not_be_read_needs_a_decision(gateway, tmp_path, monkeypatch):
+    (tmp_path / "cache/vm").mkdir(parents=True)
+    server = installed(tmp_path / "server", monkeypatch, gateway.endpoint)
+    result = server.module(datastores.Datastore, config=[{**COLD, "path": str(tmp_path / "cache")}])
+    assert ("or else to false" in result["msg"], server.writes) == (True, [])
+
+
 def test_bucket_that_is_not_read_is_warned_of(gateway, tmp_path, monkeypatch):
     server = installed(tmp_path / "server", monkeypatch, gateway.endpoint)
     result = server.module(datastores.Datastore, config=[{**COLD, "reuse_datastore": False}])

@@ -361,10 +361,13 @@ def test_moved_volume_is_replicated_at_once(site):
     assert is_replicated(site, 110) and "flash:vm-110-disk-0" in replicas(110)
 
 
-@pytest.mark.parametrize("replicate", [None, False])
-def test_move_that_ends_the_replication_warns(site, replicate):
-    result = site.module(VirtualMachine, config=moved(storage="thin", replicate=replicate), check=True)
-    assert ("job 110-0 will fail" in warnings(result)) is (replicate is None)
+def test_move_that_ends_the_replication_is_refused(site):
+    assert "job 110-0 will fail" in site.module(VirtualMachine, config=moved(storage="thin"))["msg"]
+    assert site.writes == []
+    assert warnings(site.module(VirtualMachine, config=moved(storage="thin", replicate=False), check=True)) == ""
+    site.call("PUT", "/cluster/replication/110-0", disable="1")
+    result = site.module(VirtualMachine, config=moved(storage="thin"), check=True)
+    assert "job 110-0 will fail" in warnings(result)
 
 
 # -- migrations

@@ -69,7 +69,7 @@ def read(tmp_path: Path, rows: list[dict[str, Any]], secret: str | None = "canar
 
 def test_it_works(tmp_path: Path, asked: dict[str, Any]):
     found = read(tmp_path, DEFINED)
-    place = {"server": None, "datastore": None}
+    place = {"server": None, "datastore": None, "has_master_key": False}
     assert found == {"defined": True, "secret": "works", "reason": None, "encryption_key": "e5:99", **place}
     assert asked["headers"] == {"Authorization": "PBSAPIToken=rack@pbs!pbs:canary"}
     assert (asked["host"], asked["port"], asked["pin"], asked["closed"]) == ("[2001:db8::5]", 8007, "aabb", True)
