@@ -18,7 +18,7 @@ jobs:
       matrix:
         include:
           - {name: new seeds, options: MINUTES=90}
-          - {name: against the last release, options: MINUTES=40 AGAINST=bb499d31}
+          - {name: against the last release, options: MINUTES=40 AGAINST=40c4bdbd}
     steps:
       - uses: actions/checkout@v5
         with:

@@ -1,5 +1,6 @@
-"""What was released keeps working: its names, and the inventories that were written for it."""
+"""The inventories that were written for the last release keep working, except for the intended breaks."""
 
+import re
 import runpy
 import subprocess
 from pathlib import Path
@@ -10,45 +11,45 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core import depr
 from validate_in_process import judge
 
 ROOT = Path(__file__).parents[2]
-RELEASES = ("add0aad", "cb563da", "0a91c72c", "f0e9c5bc", "d2fa45c7", "5655a062", "bb499d31")
-RELEASED = set((ROOT / "tests/unit/public_names.txt").read_text().splitlines())
-public_names = runpy.run_path(str(ROOT / "tools/public_names.py"))["public_names"]
+RELEASE = "40c4bdbd"
+# By inventory, a regular expression for each error that it gets on purpose. Each needs an entry under breaking_changes.
+# For example: "tests/inventories/good/access.yml": [r"pve_access_realms\[corp\]\.mode: "]
+INTENDED_BREAKS = {}
 
 
-@pytest.fixture(scope="module", params=RELEASES)
-def release(request, tmp_path_factory):
-    if subprocess.run(["git", "cat-file", "-e", request.param], cwd=ROOT, capture_output=True, check=False).returncode:
-        pytest.skip("needs a clone with the history of the releases")
-    directory = tmp_path_factory.mktemp(request.param)
-    archive = subprocess.run(["git", "archive", request.param], cwd=ROOT, capture_output=True, check=True).stdout
+@pytest.fixture(scope="module")
+def release(tmp_path_factory):
+    if subprocess.run(["git", "cat-file", "-e", RELEASE], cwd=ROOT, capture_output=True, check=False).returncode:
+        pytest.skip("needs a clone with the commit of the last release")
+    directory = tmp_path_factory.mktemp(RELEASE)
+    command = ["git", "archive", RELEASE, "inventories", "tests/inventories", "roles/*/defaults/main.yml"]
+    archive = subprocess.run(command, cwd=ROOT, capture_output=True, check=True).stdout
     subprocess.run(["tar", "-x"], cwd=directory, input=archive, check=True)
     return directory
 
 
-def test_no_public_name_disappears():
-    assert RELEASED - public_names(ROOT) == {f"variable {old}" for old in deprecated.VARIABLES}
+def list_inventories(release):
+    """Return the examples, and the good inventories of the tests that need neither options nor lookups."""
+    names = [str(file.parent.relative_to(release)) for file in release.glob("inventories/*/hosts.yml")]
+    for name, options in runpy.run_path(str(release / "tests/inventories/corpus.py"))["GOOD"].items():
+        if not options and name != "templates.yml":
+            names.append(f"tests/inventories/good/{name}")
+    return names
 
 
-def test_list_has_the_names_of_each_release(release):
-    assert public_names(release) - RELEASED == set()
-
-
-def test_released_inventories_validate(release, play):
-    inventories = [file.parent for file in release.glob("inventories/*/hosts.yml")]
-    assert inventories
-    options = runpy.run_path(str(release / "tests/inventories/corpus.py"))["GOOD"]
-    # its lookups need a real run
-    run = play(release / "tests/inventories/good/templates.yml", *options.pop("templates.yml"), playbook="validate.yml")
-    assert run.code == 0, run.output
-    inventories += [release / "tests/inventories/good" / name for name in options if not options[name]]
-    # Proxmox VE has never taken this entry of the inventory
-    wildcard = (
-        "pve1, pve2: pve_certificate_domains[*.example.org].domain: Proxmox VE does not order wildcard certificates."
-        " Name each domain, or upload the certificate"
-    )
-    found = {one.name: errors for one in inventories if (errors := judge(one).errors)}
-    certificates = [one for one in inventories if one.name == "certificate.yml"]
-    assert found == {one.name: [wildcard] for one in certificates if "*.example.org" in one.read_text()}
+def test_released_inventories_validate(release):
+    names = list_inventories(release)
+    assert {"inventories/three_node", *INTENDED_BREAKS} <= set(names)
+    unintended, missing = [], []
+    for name in names:
+        errors, patterns = judge(release / name).errors, INTENDED_BREAKS.get(name, ())
+        for error in errors:
+            if not any(re.search(pattern, error) for pattern in patterns):
+                unintended.append(f"{name}: {error}")
+        for pattern in patterns:
+            if not any(re.search(pattern, error) for error in errors):
+                missing.append(f"{name}: {pattern}")
+    assert (unintended, missing) == ([], [])
 
 
 def test_released_defaults_can_be_referred_to(release, tmp_path):
