@@ -15,6 +15,7 @@ from typing import Any
 from ..alerts import mail, options, syslog, watch_setup
 from ..cluster.membership import parse_json
 from ..node import base
+from ..node.apt_proxy import proxy_in_force
 from ..node.machine import SERVICES, Machine
 from ..security import profile, ssh
 from .resources import Found
@@ -34,7 +35,7 @@ def gather(machine: Machine, found: Found) -> None:
 
 
 def _base(machine: Machine, found: Found) -> None:
-    proxy, exceptions = base.proxy_in_force(machine)
+    proxy, exceptions = proxy_in_force(machine)
     if "@" in proxy:
         found.notes.append("pve_base_proxy: the proxy has a login, so it is left out and stays as it is")
     elif proxy:

@@ -6,28 +6,24 @@
 
 from __future__ import annotations
 
-import contextlib
-import os
 import re
 import ssl
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
-from urllib.parse import quote, urlsplit
+from urllib.parse import quote
 
 from ..core.changes import refuse
 from ..core.findings import Finding, expected
+from .apt_proxy import PROXY, SCHEMES
 from .certificates import fingerprint
 from .commands import Command
 from .configuration import HEADER, Configuration, Refresh, Setting
 from .machine import Machine
 from .pem import blocks
 
-# After 76pveproxy, which Proxmox writes
-PROXY = "/etc/apt/apt.conf.d/80baremetal-proxmox-proxy"
 AUTHORITIES = "/usr/local/share/ca-certificates/baremetal-proxmox"
 BUNDLE = "/etc/ssl/certs/ca-certificates.crt"
 _UPDATE = "/usr/sbin/update-ca-certificates"
-_SCHEMES = ("http", "https")
 _HOST = r"[A-Za-z0-9][A-Za-z0-9.-]*"
 _URL = re.compile(rf"https?://(?:{_HOST}|\[[0-9A-Fa-f:]+\])(?::(?P<port>\d{{1,5}}))?/?")
 
@@ -80,8 +76,8 @@ def converge(machine: Machine, given: Mapping[str, Any], *, check_mode: bool) ->
 
 
 def proxy_lines(url: str, exceptions: Sequence[str]) -> list[str]:
-    lines = [f'Acquire::{scheme}::Proxy "{url}";' for scheme in _SCHEMES]
-    return lines + [f'Acquire::{scheme}::Proxy::{name} "DIRECT";' for name in exceptions for scheme in _SCHEMES]
+    lines = [f'Acquire::{scheme}::Proxy "{url}";' for scheme in SCHEMES]
+    return lines + [f'Acquire::{scheme}::Proxy::{name} "DIRECT";' for name in exceptions for scheme in SCHEMES]
 
 
 def _proxy(machine: Machine, given: Mapping[str, Any]) -> Setting:
@@ -93,28 +89,6 @@ def _proxy(machine: Machine, given: Mapping[str, Any]) -> Setting:
     text = HEADER.replace("#", "//", 1) + "".join(f"{line}\n" for line in lines)
     secret = "@" in url or "@" in (machine.read(PROXY) or "")
     return Setting("proxy", {PROXY: text if url else None}, private=[PROXY] if secret else ())
-
-
-def proxy_in_force(machine: Machine) -> tuple[str, list[str]]:
-    """The URL with its login, or an empty text, and the exceptions."""
-    text = machine.read(PROXY) or ""
-    url = re.search(r'^Acquire::http::Proxy "(.*)";$', text, re.MULTILINE)
-    return url[1] if url else "", re.findall(r'^Acquire::http::Proxy::(\S+) "DIRECT";$', text, re.MULTILINE)
-
-
-@contextlib.contextmanager
-def proxied(machine: Machine, url: str) -> Iterator[None]:
-    """For a download with Ansible's open_url, which takes its proxy from the environment."""
-    proxy, exceptions = proxy_in_force(machine)
-    names = [f"{scheme}_proxy" for scheme in _SCHEMES] if proxy and urlsplit(url).hostname not in exceptions else []
-    before = {name: os.environ[name] for name in names if name in os.environ}
-    os.environ.update(dict.fromkeys(names, proxy))
-    try:
-        yield
-    finally:
-        for name in names:
-            del os.environ[name]
-        os.environ.update(before)
 
 
 def certificates(texts: Sequence[str]) -> list[str]:

@@ -18,7 +18,7 @@ from ..core import identifiers, wording
 from ..core.effects import Declared
 from ..core.errors import InputError, ProxmoxError
 from ..core.http_secrets import MALFORMED_URL, shown_url
-from . import apt_sources, base
+from . import apt_proxy, apt_sources
 from .files import write
 from .machine import Machine
 
@@ -128,7 +128,7 @@ def _download(item: Mapping[str, Any]) -> bytes:
 
     url, checksum = item["keyring_url"], item["checksum"]
     try:
-        with base.proxied(Machine(), url):
+        with apt_proxy.proxied(Machine(), url):
             content: bytes = open_url(url, timeout=60).read()
     except (ValueError, http.client.InvalidURL):
         raise ProxmoxError(f"keyring_url: {shown_url(url)} cannot be downloaded: {MALFORMED_URL}.") from None

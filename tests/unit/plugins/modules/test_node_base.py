@@ -5,7 +5,7 @@
 """The proxy and the CA certificates of a machine."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import base
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node import apt_proxy, base
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_base import NodeBase
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import Box, certificate
 
@@ -18,7 +18,7 @@ def box(tmp_path):
 def test_proxy_with_a_login_is_private_and_can_be_removed(box, monkeypatch):
     login = {"proxy_username": "a@b", "proxy_password": 'canary";'}
     assert box.converge(monkeypatch, NodeBase, proxy="http://proxy:3128", proxy_exceptions=["mirror"], **login) == []
-    assert base.proxy_in_force(box) == ("http://a%40b:canary%22%3B@proxy:3128", ["mirror"])
+    assert apt_proxy.proxy_in_force(box) == ("http://a%40b:canary%22%3B@proxy:3128", ["mirror"])
     assert box.mode(base.PROXY) == 0o600
     assert not box.module(monkeypatch, NodeBase)["changed"]
     box.converge(monkeypatch, NodeBase, proxy="")
