@@ -14,9 +14,10 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
+from ..core.formats import Format, NewerFormat
 from ..health.trouble import Trouble
 
-FORMAT = 1
+FORMAT = Format()
 # How long the end of a trouble waits for what it has caused, such as the recovery of Ceph after a node is back
 AFTERMATH_SECONDS = 1800
 
@@ -77,23 +78,22 @@ class Ledger:
     incidents: dict[str, Incident] = field(default_factory=dict)
 
     @classmethod
-    def load(cls, data: Mapping[str, Any], patience: float) -> Ledger:
+    def load(cls, stored: Mapping[str, Any], patience: float) -> Ledger:
         """A record that cannot be understood only costs a second message."""
-        if data.get("format") != FORMAT:
-            return cls(patience)
         try:
+            data = FORMAT.migrate(stored, "the ledger")
             ledger = cls(patience, _times(data["read"]))
             for one in data["incidents"].values():
                 trouble, seen = Trouble(**one["trouble"]), _times(one["seen"])
                 if seen and seen.keys() <= ledger.read.keys():
                     ledger.incidents[trouble.key] = Incident(trouble, float(one["first"]), seen, bool(one.get("told")))
-        except (KeyError, TypeError, AttributeError, ValueError):
+        except (KeyError, TypeError, AttributeError, ValueError, NewerFormat):
             return cls(patience)
         return ledger
 
     def dump(self) -> dict[str, Any]:
         incidents = {key: asdict(one) for key, one in self.incidents.items()}
-        return {"format": FORMAT, "read": self.read, "incidents": incidents}
+        return FORMAT.stamp({"read": self.read, "incidents": incidents})
 
     def note(self, area: str, now: float, troubles: Iterable[Trouble]) -> None:
         if now < self.read.get(area, now) - self.patience:

@@ -26,6 +26,7 @@ from ..cluster.membership import parse_json
 from ..core import wording
 from ..core.errors import ApiError, ConnectionLost, InputError, ProxmoxError, Timeout
 from ..core.findings import missing
+from ..core.formats import Format
 from ..core.url_secrets import mask_paths
 from ..core.wait import Deadline
 from ..node.commands import Command, value
@@ -38,6 +39,7 @@ _JOURNAL = Command(("journalctl", "--quiet", "--output=cat", "--facility=mail"),
 _DELIVERY = re.compile(r"to=<([^>]*)>,(?: orig_to=<([^>]*)>,)? relay=.* status=(\w+) \((.*)\)")
 # Postfix tries to connect for 30 seconds
 _SECONDS = 75.0
+_FORMAT = Format()
 
 
 @dataclass(frozen=True)
@@ -73,7 +75,7 @@ class Proof:
         if not (self.client.installed or check):
             raise self.client.product.not_installed()
         force = force or self.remote
-        recorded = {} if force else parse_json(self.machine.read(self.place.record))
+        recorded = {} if force else _FORMAT.migrate(parse_json(self.machine.read(self.place.record)), self.place.record)
         if names is None:
             names = self._in_use() if self.client.installed else []
         due = [name for name in dict.fromkeys(names) if force or recorded.get(name) != self._digest(name)]
@@ -86,7 +88,8 @@ class Proof:
             failures = {name: reason for name in due if (reason := self._failure(name, targets[name]["type"]))}
             if not force:
                 passed = {name: self._digest(name) for name in due if name not in failures}
-                write(self.machine.path(self.place.record), json.dumps(recorded | passed, sort_keys=True), 0o600)
+                text = json.dumps(_FORMAT.stamp(recorded | passed), sort_keys=True)
+                write(self.machine.path(self.place.record), text, 0o600)
         changes = [wording.item("send", name, kind="a test message to") for name in due]
         return {"changed": bool(due), "changes": changes, "tested": due, "failures": failures}
 

@@ -29,10 +29,11 @@ from ..node import cfs, shutdown_record
 from ..node.files import write
 from ..node.machine import MARKS, Machine
 from . import sending
-from .incidents import Ledger
-from .options import WATCH, WATCH_CONFIG
+from .incidents import FORMAT, Ledger
+from .options import WATCH
 from .readings import Area, Reader
 from .schedule import is_blind, is_due
+from .watch_settings import read_settings
 from .work import Work
 
 if TYPE_CHECKING:
@@ -40,7 +41,7 @@ if TYPE_CHECKING:
 
 SHARED = "/etc/pve/priv/baremetal-proxmox-watch.json"
 OWN = f"{MARKS}/watch.json"
-# In place of a ledger on a disk that is full or read-only, which is just what has to be reported
+# In place of a ledger on a disk that is full or read-only, which is just what has to be reported, or of a later release
 SPARE = {OWN: "/run/baremetal-proxmox-watch-own.json", SHARED: "/run/baremetal-proxmox-watch-shared.json"}
 # Rounds that a trouble has to last. A timer may fire a little early or late.
 PATIENCE = 1.9
@@ -153,6 +154,7 @@ class Round:
         text = json.dumps(ledger.dump(), sort_keys=True)
         spare = self.machine.path(SPARE.get(path, path))
         try:
+            FORMAT.require_known(parse_json(self.machine.read(path)), path)
             self.machine.path(path).parent.mkdir(exist_ok=True)
             write(self.machine.path(path), text, 0o600)
         except (ProxmoxError, OSError):
@@ -210,7 +212,7 @@ def _advice(troubles: list[Trouble]) -> str:
 def main() -> int:
     machine = Machine()
     try:
-        Round(machine, parse_json(machine.read(WATCH_CONFIG))).run()
+        Round(machine, read_settings(machine)).run()
     except (ProxmoxError, OSError) as error:
         sys.stderr.write(f"{error}\n")
         return 1

@@ -21,6 +21,7 @@ from ..node.files import write
 from ..node.machine import Machine
 from .options import WATCH_CONFIG
 from .sending import TEMPLATE
+from .watch_settings import render_settings
 
 if TYPE_CHECKING:
     # Ansible ships only files that an import statement names
@@ -78,7 +79,7 @@ def settings(machine: Machine, options: Mapping[str, Any]) -> Iterator[Setting]:
     is_only_server = options.get("backup_server") and not machine.has_proxmox
     templates = _SERVER_TEMPLATES if is_only_server else _TEMPLATES
     files = {
-        WATCH_CONFIG: json.dumps(config, indent=2, sort_keys=True) + "\n",
+        WATCH_CONFIG: render_settings(machine, config),
         **{f"{templates}/{TEMPLATE}-{part}.hbs": text for part, text in _TEXTS.items()},
     }
     units = {

@@ -19,6 +19,7 @@ from urllib.parse import quote
 from ..core import master_key
 from ..core.errors import InputError, ProxmoxError
 from ..core.findings import missing
+from ..core.formats import Format, NewerFormat
 from ..node import backup_trial, storage_secrets
 from ..node.file_backup_runner import repository
 from ..node.files import write
@@ -32,6 +33,7 @@ if TYPE_CHECKING:
     from ..node.answer import StorageInfo
 
 RECORD = "/etc/pve/priv/baremetal-proxmox-backup-tests.json"
+_FORMAT = Format()
 _SETTINGS = ("server", "port", "datastore", "namespace", "username", "fingerprint", "encryption-key", "master-pubkey")
 _FILES = (PASSWORD, KEY, MASTER_KEY)
 # A row of GET /storage
@@ -44,9 +46,9 @@ def _digest(machine: Machine, row: Row) -> str:
 
 
 def _recorded(machine: Machine) -> dict[str, str]:
-    """A damaged record only costs another test."""
+    """A damaged record only costs another test. Raise C(NewerFormat) for that of a later release."""
     try:
-        return dict(json.loads(machine.read(RECORD) or "")["storages"])
+        return dict(_FORMAT.migrate(json.loads(machine.read(RECORD) or ""), RECORD)["storages"])
     except (ValueError, KeyError, TypeError):
         return {}
 
@@ -54,7 +56,11 @@ def _recorded(machine: Machine) -> dict[str, str]:
 def state(machine: Machine, row: Row, *, active: bool) -> StorageInfo:
     """Keys of a storage in M(node_info)."""
     problem = master_key.problem(storage_secrets.read(machine, row["storage"], MASTER_KEY))
-    recorded = _recorded(machine).get(row["storage"])
+    try:
+        recorded = _recorded(machine).get(row["storage"])
+    except NewerFormat:
+        # the node stays readable, and the test refuses
+        recorded = None
     tested = recorded == _digest(machine, row) if recorded else active and _in_use(machine, row)
     return {"tested": tested and not problem, "master_key_error": problem}
 
@@ -104,7 +110,7 @@ def prove(client: Client, machine: Machine, names: Sequence[str], *, force: bool
 
 def _record(machine: Machine, name: str, digest: str) -> None:
     storages = {**_recorded(machine), name: digest}
-    write(machine.path(RECORD), json.dumps({"format": 1, "storages": storages}, sort_keys=True), 0o600)
+    write(machine.path(RECORD), json.dumps(_FORMAT.stamp({"storages": storages}), sort_keys=True), 0o600)
 
 
 def _target(machine: Machine, row: Row) -> backup_trial.Target:

@@ -24,6 +24,7 @@ from typing import Any
 
 from ..core import deprecated
 from ..core.errors import Timeout
+from ..core.formats import Format, NewerFormat
 from ..core.wait import Deadline
 from ..node import commands
 from ..node.files import write
@@ -35,6 +36,7 @@ LOCAL_CONF = "/etc/corosync/corosync.conf"
 CLUSTER_CONF = "/etc/pve/corosync.conf"
 DATABASE = "/var/lib/pve-cluster/config.db"
 MARK = "/var/lib/baremetal-proxmox/cluster.json"
+_MARK_FORMAT = Format(omits_first=True)
 # seconds that pmxcfs needs to start or stop
 PATIENCE = 10.0
 # A node without quorum cannot tell whether the others are dead
@@ -259,14 +261,19 @@ def cluster_info(local: Membership, links: list[dict[str, Any]], quorum: dict[st
 
 
 def read_mark(machine: Machine) -> Mark | None:
-    data = parse_json(machine.read(MARK))
+    try:
+        data = _MARK_FORMAT.migrate(parse_json(machine.read(MARK)), MARK)
+    except NewerFormat:
+        # the node stays readable, and set_mark refuses
+        return None
     fields = {field.name for field in dataclasses.fields(Mark)}
     return Mark(**data) if set(data) == fields else None
 
 
 def set_mark(machine: Machine, action: str, cluster: str, authkey: str | None) -> None:
+    _MARK_FORMAT.require_known(parse_json(machine.read(MARK)), MARK)
     machine.path(MARK).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    text = json.dumps(dataclasses.asdict(Mark(action, cluster, authkey, time.time())))
+    text = json.dumps(_MARK_FORMAT.stamp(dataclasses.asdict(Mark(action, cluster, authkey, time.time()))))
     write(machine.path(MARK), text, 0o600)
 
 

@@ -13,7 +13,7 @@ import re
 from typing import Any
 
 from ..alerts import mail, options, syslog, watch_setup
-from ..cluster.membership import parse_json
+from ..alerts.watch_settings import read_settings
 from ..node import base
 from ..node.apt_proxy import proxy_in_force
 from ..node.machine import SERVICES, Machine
@@ -72,7 +72,7 @@ def _relay(machine: Machine, found: Found) -> None:
 
 
 def _watch(machine: Machine, found: Found) -> None:
-    config = parse_json(machine.read(options.WATCH_CONFIG)) if watch_setup.is_installed(machine) else {}
+    config = read_settings(machine) if watch_setup.is_installed(machine) else {}
     if not config:
         return
     found.add("pve_alerts_watch", True)

@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from ..core.errors import ProxmoxError
+from ..core.formats import NewerFormat
 from ..node import cfs
 from ..node.machine import Machine
 from ..node.stored import Stored
@@ -49,6 +50,8 @@ def read(machine: Machine) -> Turns:
     """A damaged record counts as empty, because it must not stop a repair."""
     try:
         turns = _TURNS.parse(machine.path(PATH).read_text()) or Turns()
+    except NewerFormat:
+        raise
     except (OSError, ValueError, ProxmoxError):
         return Turns()
     if turns.holder and not working(turns.holder):

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ..core.errors import ProxmoxError, Timeout
+from ..core.formats import Format
 from ..node.commands import Cli, Command, value
 from . import guard
 from .connectivity import Baseline
@@ -24,6 +25,7 @@ from .interfaces.interface import route_of
 from .ping import Pinger, Target
 
 DIRECTORY = Path("/run/baremetal-proxmox-network")
+_FORMAT = Format()
 # seconds for the module's result to reach the controller before the network changes
 DELAY = 2
 # seconds for a rollback, which takes up to a minute on slow machines with many interfaces
@@ -87,8 +89,9 @@ class Transaction:
 
         C(state) is V(none) if there was no change since the last boot.
         """
+        file = self.directory / "transaction.json"
         try:
-            transaction = json.loads((self.directory / "transaction.json").read_text())
+            transaction = _FORMAT.migrate(json.loads(file.read_text()), str(file))
             state = json.loads((self.directory / "state.json").read_text())
         except FileNotFoundError:
             return {"state": "none", "id": None, "remain": 0.0}
@@ -138,7 +141,7 @@ class Transaction:
             "deadline": time.clock_gettime(time.CLOCK_BOOTTIME) + timeout + DELAY,
             **change,
         }
-        guard.write(self.directory / "transaction.json", json.dumps(transaction))
+        guard.write(self.directory / "transaction.json", json.dumps(_FORMAT.stamp(transaction)))
         guard.write(self.directory / "state.json", json.dumps({"state": "armed"}))
         units = [f"{unit}.{kind}" for unit in (guard.ROLLBACK_UNIT, guard.APPLY_UNIT) for kind in ("timer", "service")]
         self.cli.run(RESET, units=units)

@@ -6,14 +6,12 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable, Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 from typing import Any
 
 from ..core.errors import ProxmoxError
 from . import ceph_releases as releases
-from .files import write
 from .machine import Machine
 from .stored import Stored
 
@@ -34,15 +32,14 @@ class Record:
 
     @classmethod
     def read(cls, machine: Machine) -> Record | None:
-        hint = "Check noout, max_mds and allow_standby_replay, then delete the file."
-        return Stored(PATH, cls, hint, format=None).find(machine)
+        return _UPGRADE.find(machine)
 
     def save(self, machine: Machine) -> None:
-        stored = asdict(self)
-        if not self.managers:
-            # earlier releases of the collection refuse the key
-            del stored["managers"]
-        write(machine.path(PATH), json.dumps(stored), 0o600)
+        _UPGRADE.write(machine, self)
+
+
+_HINT = "Check noout, max_mds and allow_standby_replay, then delete the file."
+_UPGRADE = Stored(PATH, Record, _HINT, needs_number=False)
 
 
 def in_cluster(machine: Machine) -> bool:

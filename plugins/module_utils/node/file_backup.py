@@ -20,6 +20,7 @@ from ..core.changes import refuse
 from ..core.effects import Declared, Values
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding
+from ..core.formats import Format
 from . import backup_trial, repositories
 from . import file_backup_runner as runner
 from .commands import ENVIRONMENT, SYSTEMCTL, Command
@@ -44,6 +45,8 @@ CALENDAR = Command(("systemd-analyze", "calendar"), ("event",), ok=(0, 1))
 STATE = Command(("systemctl", "show", "--property=ActiveState,UnitFileState,NeedDaemonReload"), ("unit",))
 # In the lines of a plan
 _KIND = "file_backup"
+# Of the settings of a job, and of its secrets
+_FORMAT = Format(omits_first=True)
 _RUNNING = {"ActiveState=active", "UnitFileState=enabled", "NeedDaemonReload=no"}
 # A comparison does not know them, so an omitted one is kept
 _KEPT = ("secret", "fingerprint")
@@ -184,8 +187,9 @@ def _apt_source(machine: Machine, source: Mapping[str, Any]) -> Iterator[None]:
 
 
 def _stored(machine: Machine, name: str, kind: str) -> dict[str, Any]:
+    path = f"{runner.JOBS}/{name}.{kind}"
     try:
-        return dict(json.loads(machine.read(f"{runner.JOBS}/{name}.{kind}") or "{}"))
+        return _FORMAT.migrate(json.loads(machine.read(path) or "{}"), path)
     except ValueError:
         return {}
 
@@ -201,8 +205,8 @@ def _files(machine: Machine, job: Mapping[str, Any], settings: Mapping[str, Any]
     name, key = job["name"], job["encryption_key"] and key_text(job["encryption_key"])
     unit, base = f"{UNITS}/baremetal-file-backup-{name}", f"{runner.JOBS}/{name}"
     own = {
-        f"{base}.json": (json.dumps(settings, indent=2, sort_keys=True), 0o600),
-        f"{base}.secrets": (json.dumps(_secrets(machine, job), sort_keys=True), 0o600),
+        f"{base}.json": (json.dumps(_FORMAT.stamp(settings), indent=2, sort_keys=True), 0o600),
+        f"{base}.secrets": (json.dumps(_FORMAT.stamp(_secrets(machine, job)), sort_keys=True), 0o600),
         f"{base}.key": (key, 0o600) if key else None,
         f"{unit}.service": (HEADER + _SERVICE.format(name=name, program=PROGRAM), 0o644),
         f"{unit}.timer": (HEADER + _TIMER.format(name=name, schedule=job["schedule"]), 0o644),

@@ -11,11 +11,12 @@ import json
 import types
 import typing
 from collections.abc import Iterator
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from functools import cache
 from typing import Any, Generic, TypeVar
 
 from ..core.errors import ProxmoxError
+from ..core.formats import KEY, Format
 from . import cfs
 from .files import write
 from .machine import Machine
@@ -26,13 +27,17 @@ _READS = 3
 
 @dataclass(frozen=True)
 class Stored(Generic[_State]):
-    """C(kind): the dataclass of its content. C(hint): what to do if it is damaged. C(lock): the lock of pmxcfs for edits."""
+    """C(kind): the dataclass of its content. C(hint): what to do if it is damaged. C(lock): the lock of pmxcfs for edits.
+
+    C(needs_number): every release has written the number of the format, so a file without it is damaged.
+    """
 
     path: str
     kind: type[_State]
     hint: str
     lock: str = ""
-    format: int | None = 1
+    format: Format = field(default_factory=Format)
+    needs_number: bool = True
     may_be_empty: bool = True
 
     def find(self, machine: Machine) -> _State | None:
@@ -51,15 +56,15 @@ class Stored(Generic[_State]):
             return None
         try:
             data = json.loads(text)
-            if self.format and (found := data.pop("format")) != self.format:
-                raise ProxmoxError(f"{self.path} has format {found}.", hint="Use a newer release of this collection.")
-            state: _State = _build(self.kind, data)
+            if self.needs_number and KEY not in data:
+                raise KeyError(KEY)
+            state: _State = _build(self.kind, self.format.migrate(data, self.path))
         except (ValueError, KeyError, TypeError, AttributeError) as error:
             raise ProxmoxError(f"{self.path} is damaged ({error}).", hint=self.hint) from error
         return state
 
     def write(self, machine: Machine, state: Any) -> None:
-        write(machine.path(self.path), json.dumps({"format": self.format, **asdict(state)}) + "\n", 0o600)
+        write(machine.path(self.path), json.dumps(self.format.stamp(asdict(state))) + "\n", 0o600)
 
     def remove(self, machine: Machine) -> None:
         machine.path(self.path).unlink(missing_ok=True)

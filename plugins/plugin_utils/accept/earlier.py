@@ -17,12 +17,10 @@ from .stages import FORMAT
 _TOLERANCE = 1.25
 
 
-def read(text: str) -> Data:
-    """Raises Invalid."""
+def read(text: str, source: str = "the file") -> Data:
+    """Raises Invalid, or NewerFormat for the result of a later release."""
     try:
-        found = json.loads(text)
-        if found["format"] != FORMAT:
-            raise Invalid(f"has format {found['format']}", "Use a newer release of this collection")
+        found = FORMAT.migrate(json.loads(text), source)
         # everything that a comparison reads
         list(_worse(found, found))
         return {**found, "time": int(found["time"]), "cluster": str(found["cluster"])}

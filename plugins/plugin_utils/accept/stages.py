@@ -12,10 +12,11 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import asdict, dataclass
 from typing import Any
 
+from ...module_utils.core.formats import Format
 from . import cabling, disks, failure, function, network, sameness
 from .model import Answers, Data, Finding, Outcome, Plan, Rack
 
-FORMAT = 1
+FORMAT = Format()
 PASSED, FAILED, INCOMPLETE, REFUSED, NOT_RUN = "passed", "failed", "incomplete", "refused", "not run"
 
 
@@ -112,7 +113,7 @@ def result(
     if not errors and all(one["status"] == NOT_RUN for one in stages):
         errors = ["No stage has tested anything."]
     return {
-        "format": FORMAT,
+        "format": FORMAT.number,
         "accepted": not errors,
         "time": int(now),
         "cluster": rack.cluster_name,

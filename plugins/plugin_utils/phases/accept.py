@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from ...module_utils.core.findings import Invalid, listed, one_line
+from ...module_utils.core.formats import NewerFormat
 from ...module_utils.node.hardware.serials import is_distinctive
 from ..accept import earlier, junit, segments, stages
 from ..accept.model import Limits, Node, Rack, Settings, error_of
@@ -133,15 +134,15 @@ def _files(host: Host) -> list[Path]:
 
 
 def _earlier(host: Host) -> Data | None:
-    """Raises Invalid, but only for a file that is named."""
+    """Raises Invalid, but only for a file that is named, and NewerFormat."""
     if name := host.values.get("pve_accept_earlier"):
         try:
-            return earlier.read(Path(name).expanduser().read_text(errors="replace"))
+            return earlier.read(Path(name).expanduser().read_text(errors="replace"), f"pve_accept_earlier: {name}")
         except OSError as error:
             raise Invalid(f"cannot be read: {error.strerror}") from None
     for path in (one for one in _files(host) if one.suffix == ".json" and one.is_file()):
         try:
-            found = earlier.read(path.read_text(errors="replace"))
+            found = earlier.read(path.read_text(errors="replace"), f"pve_accept_files: {path}")
         except Invalid:
             continue
         return found if found["cluster"] == _rack(host).cluster_name else None
@@ -186,6 +187,8 @@ def _problems(host: Host) -> Iterator[str]:
         _earlier(host)
     except Invalid as error:
         yield f"{host.name}: pve_accept_earlier: {host.values['pve_accept_earlier']}: {error.finding}"
+    except NewerFormat as error:
+        yield f"{host.name}: {error}"
 
 
 @PHASE.step(reads=True)

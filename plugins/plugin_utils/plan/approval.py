@@ -19,7 +19,7 @@ from ..phases.registry import STEPS
 from ..validation import handover
 from . import artifacts, former, mismatch
 from .approval_rules import GUEST_SYSTEM, RULES, SERVER_GUEST, SET_UP, ApprovedPlan
-from .lines import Line, complete
+from .lines import FORMAT, Line, complete
 from .page import page
 
 VARIABLE = "pve_plan_approved"
@@ -75,12 +75,13 @@ def _read(host: Host, now: Sequence[Line]) -> list[Line]:
     path = host.values.get(VARIABLE, "")
     source = f"{VARIABLE}: '{path}'" if from_file else ARTIFACT
     try:
-        found = json.loads(Path(path).expanduser().read_bytes()) if from_file else artifacts.read(variables, now)
+        stored = json.loads(Path(path).expanduser().read_bytes()) if from_file else artifacts.read(variables, now)
+        found = FORMAT.migrate_each(stored, source)
     except OSError as error:
         raise InputError(f"{source} cannot be read: {error.strerror}.") from None
     except ValueError:
         found = None
-    if not isinstance(found, list) or not all(map(_is_line, found)):
+    if found is None or not all(map(_is_line, found)):
         raise InputError(f"{source} is not a plan.", hint="Write one with plan.yml and -e pve_plan_file=FILE.")
     return [_with_masks(complete(one)) for one in found]
 

@@ -13,7 +13,7 @@ from typing import Any
 from ..common import awx
 from ..validation import handover
 from ..validation.raw import plain
-from .lines import Line
+from .lines import FORMAT, Line
 
 LIST = "proxmox_plan"
 # The same as one text, which arrives unchanged
@@ -25,8 +25,9 @@ _TEXT_KEYS = ("step", "id", "host", "change", "action", "subject", "name")
 
 
 def of(lines: Sequence[Line], variables: Mapping[str, object]) -> dict[str, object]:
-    listed = handover.readable(list(lines)) if awx.in_workflow(variables) else lines
-    found: dict[str, object] = {LIST: listed, TEXT: _PREFIX + json.dumps(lines)}
+    stored = [FORMAT.stamp(line) for line in lines]
+    listed = handover.readable(stored) if awx.in_workflow(variables) else stored
+    found: dict[str, object] = {LIST: listed, TEXT: _PREFIX + json.dumps(stored)}
     if commit := _commit(variables):
         found[COMMIT] = commit
     return found

@@ -10,9 +10,12 @@ from collections.abc import Mapping
 from typing import Literal, NotRequired, TypedDict, cast
 
 from ...module_utils.core.effects import Change
+from ...module_utils.core.formats import Format
 from ..phases.model import Step
 
 Kind = Literal["change", "problem", "unknown"]
+# Of each line in a plan file or an artifact
+FORMAT = Format()
 
 
 class Line(TypedDict):

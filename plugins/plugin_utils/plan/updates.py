@@ -68,7 +68,7 @@ def _list_unchanged(run: Run) -> list[dict[str, Any]]:
 
 
 def _list_lines(run: Run) -> list[Any]:
-    return [*_list_changes(run), *_list_unchanged(run)]
+    return [saved_plan.FORMAT.stamp(line) for line in (*_list_changes(run), *_list_unchanged(run))]
 
 
 def _summarize(changes: Sequence[Any]) -> str:

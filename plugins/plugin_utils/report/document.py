@@ -46,7 +46,7 @@ class Readings:
         report["access"] = self.access
         report["history"] = list(self.history)
         report["undeclared"] = self.undeclared
-        return report
+        return page.FORMAT.stamp(report)
 
 
 def report_text(readings: Readings, format: str, findings: Sequence[str], changes: Sequence[str], previous: str) -> str:

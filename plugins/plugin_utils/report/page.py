@@ -14,10 +14,12 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
+from ...module_utils.core.formats import Format
 from ...module_utils.core.units import age, moment, size
 from ...module_utils.health.check import FULL_PERCENT
 from . import access, history, plots, undeclared, verdict
 
+FORMAT = Format()
 _DATA = re.compile(r'<script type="application/json" id="report">(.*?)</script>', re.DOTALL)
 
 
@@ -48,13 +50,13 @@ def render(report: dict[str, Any], name: str, full_percent: int = FULL_PERCENT) 
 
 
 def parse(text: str) -> dict[str, Any] | None:
-    """The data of an HTML or JSON report, None if there is none."""
+    """The data of an HTML or JSON report, None if there is none. Raises NewerFormat for that of a later release."""
     found = _DATA.search(text)
     try:
-        report = json.loads(found[1] if found else text)
+        report = FORMAT.migrate(json.loads(found[1] if found else text), "pve_report_files: the earlier report")
     except ValueError:
         return None
-    return report if isinstance(report, dict) and "problems" in report else None
+    return report if "problems" in report else None
 
 
 def cell(text: Any) -> str:

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.core.errors import InputError
+from ...module_utils.core.formats import Format
 from ...module_utils.maintenance.updates.versions import Versions
 from ...module_utils.node.debian_versions import is_newer
 
@@ -23,6 +24,8 @@ VARIABLE = "pve_upgrade_plan_approved"
 # Not proxmox_plan: a workflow may have both a deployment and an upgrade. One text, so that 1.10 does not arrive as 1.1.
 ARTIFACT = "proxmox_upgrade_plan"
 ARTIFACT_PREFIX = "json:"
+# Of each line
+FORMAT = Format()
 NODE, SERVER, GATEWAY = "node", "backup server", "object gateway"
 PACKAGES, UNCHANGED, KERNELS = "upgrade.packages", "upgrade.unchanged", "upgrade.kernels"
 _WRITE_ONE = "Write one with upgrade.yml --check -e pve_upgrade_plan_file=FILE."
@@ -55,10 +58,10 @@ class SavedPlan:
     @classmethod
     def from_text(cls, text: str | bytes, source: str) -> SavedPlan:
         try:
-            lines = json.loads(text)
+            lines = FORMAT.migrate_each(json.loads(text), source)
         except ValueError:
             lines = None
-        if not lines or not isinstance(lines, list) or not all(map(_is_line, lines)):
+        if not lines or not all(map(_is_line, lines)):
             raise InputError(f"{source} is not a plan of upgrade.yml.", hint=_WRITE_ONE)
         by_host: dict[tuple[str, str], list[Mapping[str, Any]]] = {}
         for line in lines:

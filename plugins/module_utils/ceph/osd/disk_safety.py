@@ -16,6 +16,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ...core.formats import Format
 from ...node.files import write
 from ...node.hardware import sysfs
 from ...node.machine import MARKS, Machine
@@ -25,6 +26,7 @@ from .disks import GROUP, VOLUME, Disk, Disks, Label
 
 STORAGES = "/etc/pve/storage.cfg"
 STATE = f"{MARKS}/ceph-osd.json"
+_FORMAT = Format(omits_first=True)
 _LABELS = ("ceph_osd", "ceph_remains")
 
 
@@ -40,8 +42,9 @@ class Marks:
 
     def read(self) -> dict[str, int]:
         try:
-            return {str(name): int(size) for name, size in json.loads(self.machine.read(STATE) or "{}").items()}
-        except (ValueError, AttributeError):
+            marks = _FORMAT.migrate(json.loads(self.machine.read(STATE) or "{}"), STATE)
+            return {str(name): int(size) for name, size in marks.items()}
+        except ValueError:
             return {}
 
     def has(self, disk: Disk) -> bool:
@@ -65,7 +68,7 @@ class Marks:
                 path.parent.rmdir()
             return
         path.parent.mkdir(mode=0o755, parents=True, exist_ok=True)
-        write(path, json.dumps(marks))
+        write(path, json.dumps(_FORMAT.stamp(marks)))
 
 
 class DiskSafety:

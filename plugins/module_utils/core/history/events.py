@@ -11,8 +11,9 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass, fields
 
 from ..findings import one_line
+from ..formats import Format
 
-FORMAT = 1
+FORMAT = Format()
 BEGUN, DONE, FAILED = "begun", "done", "failed"
 # Work that was announced as begun is over, and other events say what it has changed
 REPLACED = "replaced"
@@ -55,7 +56,7 @@ class Origin:
         return cls(**{one.name: short(values.get(one.name, "")) for one in fields(cls)})
 
     def line(self) -> str:
-        return _line({"format": FORMAT, **asdict(self)})
+        return _line(FORMAT.stamp(asdict(self)))
 
     def __str__(self) -> str:
         parts = [f"{self.user}@{self.controller}", self.playbook]

@@ -12,6 +12,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from ..details import find_members
+from ..formats import KEY, NewerFormat
 from ..readable import describe_subject
 from ..timed_calls import TimedCalls
 from . import store
@@ -87,16 +88,20 @@ class History:
     quorate: bool = False
     full: bool = False
 
-    def add(self, content: bytes) -> bool:
-        """Take all that is readable from a file, and return whether it was intact. A new file is empty for a moment."""
+    def add(self, content: bytes, source: str = "the file") -> bool:
+        """Take all that is readable from a file, and return whether it was intact. A new file is empty for a moment.
+
+        Raise C(NewerFormat) for the file of a later release.
+        """
         if not content:
             return True
         first, *lines = content.splitlines()
         try:
-            header = json.loads(first)
+            stored = json.loads(first)
+            header = FORMAT.migrate(stored, source)
         except ValueError:
             return False
-        if not isinstance(header, dict) or header.get("format") != FORMAT:
+        if not isinstance(stored.get(KEY), int):
             return False
         origin, intact = Origin.of(header), True
         # two modules of one run may have begun the file at once
@@ -116,17 +121,22 @@ def read(run: str = "") -> History:
     try:
         history.quorate = bool(calls.call(Path.lstat, store.PMXCFS / "local").st_mode & 0o200)
         names = calls.call(store.names, directory)
-        damaged = []
+        damaged, newer = [], []
         for name in (one for one in names if run in one):
             content = calls.call(_content, directory / name)
-            if content is None or not history.add(content):
-                damaged.append(name)
+            try:
+                if content is None or not history.add(content, str(directory / name)):
+                    damaged.append(name)
+            except NewerFormat as error:
+                newer.append(error)
     except FileNotFoundError:
         history.problems.append(f"The history cannot be read: {store.PMXCFS} is not mounted.")
         return history
     except OSError as error:
         history.problems.append(f"The history cannot be read: {directory}: {error.strerror or 'no answer'}.")
         return history
+    if newer:
+        history.problems.append(f"The history is incomplete. Files of a later release: {len(newer)}. {newer[0]}")
     if damaged:
         history.problems.append(
             f"The history is incomplete. Damaged or unknown files: {len(damaged)}, such as {directory / damaged[0]}."

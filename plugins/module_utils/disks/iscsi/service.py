@@ -15,6 +15,7 @@ from typing import Any
 from ...core import wording
 from ...core.effects import Declared
 from ...core.errors import ProxmoxError
+from ...core.formats import Format
 from ...node.commands import SYSTEMCTL
 from ...node.files import write
 from ...node.machine import Machine
@@ -24,6 +25,7 @@ NAME = "baremetal-iscsi-login.service"
 PROGRAM = "/usr/local/sbin/baremetal-iscsi-login"
 UNIT = f"/etc/systemd/system/{NAME}"
 LINK = f"/etc/systemd/system/multi-user.target.wants/{NAME}"
+_FORMAT = Format(omits_first=True)
 _UNIT = f"""\
 # Managed by the Ansible collection baremetal.proxmox
 [Unit]
@@ -56,7 +58,7 @@ class Stored:
 
 def read_logins(machine: Machine) -> dict[str, Stored]:
     try:
-        logins = json.loads(machine.read(runner.CONFIG) or "{}")
+        logins = _FORMAT.migrate(json.loads(machine.read(runner.CONFIG) or "{}"), f"/{runner.CONFIG}")
         return {target: Stored(tuple(one["portals"]), one["credentials"]) for target, one in logins.items()}
     except (ValueError, KeyError, TypeError, AttributeError):
         raise ProxmoxError(f"/{runner.CONFIG} is damaged.", hint="Remove it, and repeat the run.") from None
@@ -68,7 +70,8 @@ def save_login(machine: Machine, target: str, login: Stored | None) -> None:
     if login:
         logins[target] = vars(login)
     if logins:
-        write(machine.path(runner.CONFIG), json.dumps(logins, indent=2, sort_keys=True) + "\n", 0o600)
+        text = json.dumps(_FORMAT.stamp(logins), indent=2, sort_keys=True)
+        write(machine.path(runner.CONFIG), text + "\n", 0o600)
     else:
         machine.path(runner.CONFIG).unlink(missing_ok=True)
 

@@ -16,19 +16,22 @@ from typing import Any
 
 from ...api.connection import Api
 from ...core.errors import writing
+from ...core.formats import Format
 from ...node.files import write
 from ...node.machine import Machine
 
 _PRIVATE = "/etc/pve/priv"
+_FORMATS = {"guests": Format(), "images": Format(), "rebuilds": Format(), "tokens": Format()}
 
 
 class Records:
-    """C(subject): V(guests), V(images) or V(rebuilds)."""
+    """C(subject): V(guests), V(images), V(rebuilds) or V(tokens)."""
 
     def __init__(self, api: Api, subject: str) -> None:
         self.machine = Machine()
         self._api = api
         self._directory = f"{_PRIVATE}/baremetal-proxmox-{subject}"
+        self._format = _FORMATS[subject]
 
     @cached_property
     def available(self) -> bool:
@@ -43,20 +46,22 @@ class Records:
         return f"{self._directory}/{name}.json"
 
     def read(self, name: str) -> dict[str, Any]:
-        """Return nothing for a file that is missing or damaged."""
+        """Return nothing for a file that is missing or damaged. Raise C(NewerFormat) for that of a later release."""
         if not self.available:
             return {}
         try:
             data = json.loads(self.machine.read(self.path(name)) or "{}")
+            return self._format.migrate(data, self.path(name)) if data else {}
         except ValueError:
             return {}
-        return data if isinstance(data, dict) else {}
 
     def write(self, name: str, data: dict[str, Any]) -> None:
+        # a file of a later release stays
+        self.read(name)
         file = self.machine.path(self.path(name))
         with writing(file):
             file.parent.mkdir(exist_ok=True)
-        write(file, json.dumps(data) + "\n", 0o600)
+        write(file, json.dumps(self._format.stamp(data)) + "\n", 0o600)
 
     def drop(self, name: str) -> None:
         file = self.machine.path(self.path(name))

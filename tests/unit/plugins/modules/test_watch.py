@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import readings, sending, watch, watch_setup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, ProxmoxError, Timeout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.formats import NewerFormat
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.trouble import Trouble
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import (
     Disarmed,
@@ -24,7 +25,7 @@ from .health_faults import BOND, DISARMED, FAULTS, HA, NO_MONITOR, THIN, UNREAD,
 from .health_rack import DAY, Rack, refused
 
 # Written by the watch of 0.3.0 on this rack, after it had sent the message about each fault
-LEDGERS = json.loads(Path(__file__).with_name("watch_ledgers_0.3.0.json").read_text())
+LEDGERS = json.loads((Path(__file__).parents[3] / "stored/0.3.0/monitor-ledger/by-fault.json").read_text())
 
 
 @pytest.fixture
@@ -182,6 +183,16 @@ def test_a_read_only_disk_is_told_once_although_it_has_the_ledger(rack):
     assert len(rack.sent) == 1
     rack.pbs1.path("/var/lib").mkdir()
     assert rack.titles() == []
+
+
+def test_ledger_of_a_later_release_stays_and_the_problem_is_told_once(rack):
+    plant(rack, "smart/pbs1/sda")
+    rack.pbs1.put(watch.OWN, '{"format": 99}')
+    for _round in range(5):
+        rack.now += 60
+        with pytest.raises(NewerFormat, match="has format 99"):
+            rack.round_on("pbs1")
+    assert (len(rack.sent), rack.pbs1.read(watch.OWN)) == (1, '{"format": 99}')
 
 
 def test_our_own_work_is_silent_until_its_run_is_interrupted(rack):

@@ -57,6 +57,8 @@ def test_failed_edit_writes_nothing(machine):
         ('{"format": 1, "entr', "is damaged", "Remove it."),
         ('{"format": 1, "entries": []}', "is damaged", "Remove it."),
         ('{"format": 1, "other": 1}', "is damaged", "Remove it."),
+        ("{}", "is damaged", "Remove it."),
+        ('{"format": "2"}', "is damaged", "Remove it."),
         ('{"format": 2}', "has format 2", "Use a newer release of this collection."),
     ],
 )

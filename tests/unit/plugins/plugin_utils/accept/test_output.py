@@ -92,7 +92,7 @@ def test_what_has_become_worse():
     ]
 
 
-@pytest.mark.parametrize("text", ["", "[]", "<html>", '{"format": 1, "stages": [{}]}', '{"format": 2}'])
+@pytest.mark.parametrize("text", ["", "[]", "<html>", '{"format": 1, "stages": [{}]}', '{"format": 1}'])
 def test_an_earlier_result_that_is_none(text):
     with pytest.raises(Invalid):
         earlier.read(text)

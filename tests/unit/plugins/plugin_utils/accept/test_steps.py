@@ -151,3 +151,12 @@ def test_ha_is_not_disarmed_if_the_timer_has_failed():
     assert len(step("timer", "pve2").calls) == 1
     found = step("enter", "pve1", pve1={"timer": {"msg": "disk full"}})
     assert not found.calls and "disk full" in found.problems[0]
+
+
+@pytest.mark.parametrize(("text", "is_refused"), [('{"format": 99}', True), ("damaged", False)])
+def test_result_of_a_later_release_is_not_overwritten(tmp_path, text, is_refused):
+    file = tmp_path / "acceptance.json"
+    file.write_text(text)
+    variables = {"pve_accept_files": [str(file)], "ansible_run_tags": ["sameness"], "ansible_skip_tags": []}
+    problems = step("plan", "pve1", variables=variables, tags=["sameness"]).problems
+    assert [f"pve_accept_files: {file} has format 99" in problem for problem in problems] == [True] * is_refused
