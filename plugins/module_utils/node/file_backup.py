@@ -212,7 +212,7 @@ def _files(machine: Machine, job: Mapping[str, Any], settings: Mapping[str, Any]
         f"{unit}.timer": (HEADER + _TIMER.format(name=name, schedule=job["schedule"]), 0o644),
     }
     if job["state"] == "absent":
-        return dict.fromkeys([*reversed(own), f"{base}.tested"])
+        return dict.fromkeys([*reversed(own), f"{base}.tested", f"{base}.filled"])
     templates = {f"{TEMPLATES}/file-backup-{part}.hbs": (text, 0o644) for part, text in _TEMPLATES.items()}
     return {
         PROGRAM: (f"#!/usr/bin/python3 -I\n{_source()}", 0o755),

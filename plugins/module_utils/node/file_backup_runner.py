@@ -164,7 +164,8 @@ def _is_wanted(path: str, job: Job, paths: Sequence[str]) -> bool:
     if not above or "/.zfs/" in path:
         return False
     nearest = max(above, key=len)
-    excluded = map(os.path.realpath, job["exclude_mounts"])
+    # all jobs share this program, also those whose settings an earlier release has written
+    excluded = map(os.path.realpath, job.get("exclude_mounts", ()))
     if path != nearest and _is_within(path, excluded):
         return False
     own = [os.path.realpath(job["mount"])] if job["mount"] else []
@@ -198,11 +199,18 @@ def _is_other_device(directory: str) -> bool:
 def list_file_systems(job: Job, paths: Sequence[str]) -> list[str]:
     """Return the local file systems below the paths, at which tar and the client would stop. Raises Failed for others."""
     mounts = read_mounts()
-    below = [mount for mount in mounts if mount.path not in paths and _is_wanted(mount.path, job, paths)]
-    below = [mount for mount in below if _has_own_data(mount, paths) and not os.path.isfile(mount.path)]
-    if others := [f"{mount.path} ({mount.type})" for mount in below if mount.type not in _LOCAL_TYPES]:
+    found, others = [], []
+    for mount in mounts:
+        if mount.path in paths or not _is_wanted(mount.path, job, paths):
+            continue
+        if not _has_own_data(mount, paths) or os.path.isfile(mount.path):
+            continue
+        if mount.type in _LOCAL_TYPES:
+            found.append(mount.path)
+        else:
+            others.append(f"{mount.path} ({mount.type})")
+    if others:
         raise Failed(f"the backup would lack the contents of {', '.join(others)}. List each in paths or exclude_mounts")
-    found = [mount.path for mount in below]
     for top in (*paths, *found):
         holders = [mount for mount in mounts if _is_within(top, [mount.path])]
         if holders and holders[-1].type == "btrfs":

@@ -4,6 +4,7 @@
 
 """File backups with file systems below their paths, and with paths that have lost their content."""
 
+import json
 import os
 import shutil
 import tarfile
@@ -119,3 +120,19 @@ def test_first_backup_knows_the_mounts_of_fstab(host, options, code):
     (host.root / "etc").mkdir()
     Path(runner.FSTAB).write_text(f"# disks\nUUID=1 {host.root}/data/ ext4 {options} 0 2\n")
     assert run(host, paths=[str(host.data), str(host.root / "data")]) == code
+
+
+def test_job_of_an_earlier_release_runs(host):
+    mount(host.data / "db", "ext4")
+    host.converge(host.job)
+    file = Path(runner.JOBS, "wiki.json")
+    settings = json.loads(file.read_text())
+    del settings["exclude_mounts"]
+    file.write_text(json.dumps(settings))
+    assert runner.main(["run", "wiki"]) == 0
+
+
+def test_removed_job_forgets_its_paths(host):
+    assert run(host) == 0
+    host.converge({"name": "wiki", "state": "absent"})
+    assert os.listdir(runner.JOBS) == []
