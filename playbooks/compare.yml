@@ -162,6 +162,12 @@
   tags: [always, compare]
   any_errors_fatal: true
   tasks:
+    - name: Check whether the checkout is behind
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: checkout
+      when: __pve_planning is undefined and lookup('baremetal.proxmox.due', 'checkout.unchecked')
+
     - name: Compute the plan, and check it against the approved one
       baremetal.proxmox.step: {name: compare.plan}
       run_once: true

@@ -15,7 +15,7 @@
     - name: Validate the inventory
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_validate
-        tasks_from: phase
+        tasks_from: inventory
       when: __pve_site is undefined
 
     - name: Leave out hosts that have not joined the cluster

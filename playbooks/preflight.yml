@@ -17,7 +17,7 @@
     - name: Validate the inventory
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_validate
-        tasks_from: phase
+        tasks_from: inventory
       when: __pve_site is undefined
 
     - name: Run the phase
@@ -41,7 +41,7 @@
     - name: Validate the inventory
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_validate
-        tasks_from: phase
+        tasks_from: inventory
       when: __pve_site is undefined
 
     - name: Run the phase

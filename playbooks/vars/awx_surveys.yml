@@ -44,8 +44,8 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_plan_fail
-        question_description: Whether plan.yml fails if there is something to do, so that ansible-playbook exits with 2.
-          Without an answer, the inventory decides.
+        question_description: Whether plan.yml fails if it finds drift, so that ansible-playbook exits with 2. Without an
+          answer, the inventory decides.
         variable: pve_plan_fail
         required: false
         type: multiplechoice

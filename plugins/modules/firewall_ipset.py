@@ -23,8 +23,8 @@ notes:
     Members of V(blacklist) cannot reach anything.
   - New members are added before others are removed.
   - An IP set that a firewall rule uses is not removed.
-  - O(config[].members) grants access, so it is set as a whole, also with O(state=merged). To manage the list by hand, leave
-    the option out.
+  - O(config[].members) grants access, so it is set as a whole, also with O(state=merged). Without the option, the module
+    leaves the list alone.
   - Changes that would lock out the run itself are refused while the firewall is enabled. See O(allow_lockout).
 options:
   config:

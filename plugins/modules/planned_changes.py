@@ -201,6 +201,12 @@ unproven:
   type: list
   elements: dict
   version_added: 0.7.0
+refusals:
+  description: Why the records allow no change at all, such as a missing commit that this checkout would undo.
+  returned: with O(tracking)
+  type: list
+  elements: str
+  version_added: 0.8.0
 warned:
   description: The warnings of the modules.
   returned: with O(return_warnings)
@@ -262,7 +268,8 @@ class _Module(Module):
         modules = batch.spec(self.used)
         for name in self.used & operations.NAMES:
             modules["options"][name] = {"type": "dict", "options": operations.named(name).arguments}
-        return {**self.argument_spec, "steps": {"type": "list", "options": {**STEP, "modules": modules}}}
+        steps = {"type": "list", "options": {**STEP, "modules": modules}}
+        return {**self.argument_spec, "steps": steps, "tracking": batch.MASKED_TRACKING}
 
 
 class View:
@@ -288,6 +295,7 @@ class Line(NamedTuple):
 def compare(module: _Module) -> dict[str, Any]:
     planned = []
     with batch.Connections(View(module, {})) as connections:
+        reported: list[Finding] = []
         _recall(module, connections)
         connections.planned += [(Node, name) for name in module.params["joining"]]
         for name, node in module.params["nodes"].items():
@@ -297,6 +305,10 @@ def compare(module: _Module) -> dict[str, Any]:
         for step, given in zip(module.params["steps"], module.given, strict=True):
             found = [*map(_work, step["work"]), *_changes(module, step, given, connections)]
             lines = [Line(Change("", text), "problem") for text in step["problems"]]
+            lines += [
+                Line(Change("", str(one)), "problem") for one in connections.list_refusals() if one not in reported
+            ]
+            reported = connections.list_refusals()
             lines += sorted(found, key=lambda line: line.kind != "change")
             lines += [Line(Change("", text), "unknown") for text in step["unknown"]]
             planned += [_item(module, step, line) for line in lines]
@@ -359,8 +371,7 @@ def _changes(
             yield from (Line(Change("", text), "unknown", "note") for text in notes)
             for finding, prepared in result["pending"]:
                 yield _pending(finding, "unknown" if prepared and not finding.absent else "problem")
-    if connections.memory:
-        problems += connections.memory.take_held_back()
+    problems += connections.take_held_back()
     yield from (Line(Change("", text), "problem") for text in dict.fromkeys([*problems, *_texts(failures)]))
 
 

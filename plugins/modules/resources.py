@@ -106,13 +106,14 @@ def _apply(module: BatchModule, connections: batch.Connections) -> dict[str, Any
     if not module.params["api_host"]:
         tracking.recall(connections, module.params["tracking"])
     work = batch.Batch(module.params["config"], module.given, connections)
+    work.refuse_doubts()
     try:
         result = work.result()
     finally:
         # a run that fails may have created objects, too
         if not module.params["api_host"]:
             tracking.track(connections, module.params["tracking"], may_write=not module.check_mode)
-    if held_back := connections.memory and connections.memory.take_held_back():
+    if held_back := connections.take_held_back():
         raise ProxmoxError("\n".join(held_back), **result)
     return result
 

@@ -25,8 +25,8 @@ notes:
   - What a directory owns is left alone. If a sync or the login to an OpenID realm sets the members of a group,
     the module neither shows nor changes them. It does not create a user of a realm whose sync job removes vanished
     users, and O(state=overridden) keeps the users of a synced realm.
-  - O(config[].groups) grants access, so it is set as a whole, also with O(state=merged). To manage the list by
-    hand, leave the option out.
+  - O(config[].groups) grants access, so it is set as a whole, also with O(state=merged). Without the option, the
+    module leaves the list alone.
 options:
   config:
     description: List of users. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.

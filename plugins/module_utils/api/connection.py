@@ -59,6 +59,10 @@ class Api:
         self.forecast: Any = None
         # what the inventory has declared before, see resources/tracking/memory.py
         self.memory: Any = None
+        # what it has granted and takes back, see resources/tracking/withdrawal.py
+        self.withdrawal: Any = None
+        # as C(KIND IDENTITY), the items that a repair leaves alone, because a missing commit has changed them
+        self.outdated: Collection[str] = ()
         # the guests that another tool manages, see resources/exclusion.py
         self.exclusion: Any = None
         self.on_ceph = on_ceph

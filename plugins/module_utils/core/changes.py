@@ -30,7 +30,7 @@ class Wanted:
     """One item of C(config), canonical. C(values) has only what the user named; None is "take away".
 
     C(where): its place, such as C(config[nas]). C(absent): it is to be removed, and has no settings to apply.
-    C(unwanted): the absent entries of an ordered list.
+    C(unwanted): the absent entries of an ordered list. C(withdrawn): the rules that the inventory has dropped.
     """
 
     key: str
@@ -41,6 +41,7 @@ class Wanted:
     always: bool = False
     absent: bool = False
     unwanted: Sequence[Item] = ()
+    withdrawn: Sequence[Item] = ()
 
     def finding(self, option: str, problem: str, hint: str = "", **more: Any) -> Finding:
         return Finding(option, problem, hint, **more).inside(self.where)

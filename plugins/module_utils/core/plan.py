@@ -90,7 +90,7 @@ class Planner:
         now, given = present.values.get(only.option) or [], item.values.get(only.option) or []
         if self.state != "deleted":
             self._check_item(item, None, {only.option: [{} if one in now else one for one in given]})
-        staying = list(now)
+        staying = list(resource.withdraw(item, present.values).get(only.option) or [])
         # an absent entry may exist more than once
         while item.unwanted and (fewer := list(resource.combine("deleted", staying, item.unwanted))) != staying:
             staying = fewer
@@ -169,8 +169,9 @@ class Planner:
             gone = {name: value for name, value in _set(item.values).items() if self.resource.field(name).until}
             if gone:
                 self._check_versions(item, gone, label)
+        current = self.resource.withdraw(item, present.values) if present else None
         try:
-            return replace(item, values=self.prepare(dict(item.values), present.values if present else None))
+            return replace(item, values=self.prepare(dict(item.values), current))
         except Invalid as error:
             raise Refused([error.finding.inside(item.where)]) from None
 

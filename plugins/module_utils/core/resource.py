@@ -534,6 +534,10 @@ class Resource:
         """Transient options that are a change by themselves, for an item whose settings are all as wanted."""
         return {}
 
+    def withdraw(self, item: Any, present: Item) -> Item:
+        """Return the settings that exist, without the entries in C(item.withdrawn)."""
+        return present
+
     def prepare(self, values: Item, present: Item | None) -> Item:
         """Rewrites the settings that the user gave, canonical, in view of those that exist (None: no such item).
 

@@ -13,6 +13,7 @@ from contextlib import suppress
 from .check import Check, Consumer, Context, Fault, Policy, Unknown, key_from
 from .problem import Problem, reason_for
 from .rows import (
+    access,
     backups,
     ceph,
     cluster,
@@ -43,6 +44,7 @@ TABLE: tuple[Check, ...] = (
     *ceph.ROWS,
     *backups.ROWS,
     *servers.ROWS,
+    *access.ROWS,
     *outlook.ROWS,
 )
 BY_ID = {row.id: row for row in TABLE}

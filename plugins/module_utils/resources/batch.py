@@ -31,6 +31,8 @@ _ALL = frozenset(DEFINITIONS)
 # Like DEFINITIONS, so that only a host that configures HA gets this code
 HA_EXPANSION = "resources.ha.expansion.Expansion"
 EXCLUDED = "excluded_guests"
+# All other keys are hidden, because the digests of items cover their secrets
+MASKED_TRACKING: dict[str, Any] = {"type": "list", "options": {"scope": {"type": "str"}}}
 HA = {
     "guests": {"type": "list", "elements": "dict"},
     "placement": {"type": "list", "elements": "dict"},
@@ -96,6 +98,26 @@ class Connections:
         self.forecast = Forecast(of_batch=True)
         # see Api.memory
         self.memory: Any = None
+        # see Api.withdrawal, by the scope of their records
+        self.withdrawals: dict[str, Any] = {}
+        # what this checkout would undo. For a repair, see Api.outdated.
+        self.undone: list[Finding] = []
+        self.outdated: set[str] = set()
+
+    def find_withdrawal(self, module: str) -> Any:
+        return next((one for one in self.withdrawals.values() if one.manages(module)), None)
+
+    def list_refusals(self) -> list[Finding]:
+        """Return why the records allow no change at all."""
+        return self.undone or [finding for one in self.withdrawals.values() for finding in one.doubts]
+
+    def take_held_back(self) -> list[str]:
+        """Return a message for each removal that was held back since the last call."""
+        texts = self.memory.take_held_back() if self.memory else []
+        for withdrawal in self.withdrawals.values():
+            texts += withdrawal.held_back
+            withdrawal.held_back.clear()
+        return texts
 
     def __enter__(self) -> Connections:
         return self
@@ -131,6 +153,8 @@ class Part:
         self.skipped = connections.skipped
         self.forecast = connections.forecast
         self.memory = connections.memory
+        self.withdrawal = connections.find_withdrawal(name)
+        self.outdated = connections.outdated
         # see Api.exclusion
         self.exclusion: Any = None
         self.given = given
@@ -150,10 +174,17 @@ class Part:
         return self.params["state"] == "deleted"
 
     def run(self, client: Client, planned: list[tuple[type, str]], **limits: Any) -> dict[str, Any]:
+        return self.runner.result(self, self._open(client, planned), self.wanted, **limits)
+
+    def review_withdrawal(self, client: Client) -> None:
+        self.runner.flow(self, self._open(client, [])).review_withdrawal(self.params["state"], self.wanted)
+
+    def _open(self, client: Client, planned: list[tuple[type, str]]) -> Api:
         api = self.runner.api(self, client, self.ceph)
         api.planned, api.skipped, api.forecast = planned, self.skipped, self.forecast
         api.memory, api.exclusion = self.memory, self.exclusion
-        return self.runner.result(self, api, self.wanted, **limits)
+        api.withdrawal, api.outdated = self.withdrawal, self.outdated
+        return api
 
 
 def is_idle(runner: ResourceModule, options: Mapping[str, Any]) -> bool:
@@ -175,7 +206,12 @@ def _parts(connections: Connections, config: Mapping[str, Any], given: Mapping[s
         if not isinstance(options, Mapping):
             raise InputError(f"config.{name}: expected the options of this module.")
         if is_idle(runner, options):
-            continue
+            withdrawal = connections.find_withdrawal(name)
+            if not (withdrawal and withdrawal.list_identities(name)):
+                continue
+            if "config" not in options:
+                # a list that is not set has no state
+                options = {**options, "config": [], "state": "merged"}
         try:
             parts.append(Part(connections, name, runner, options, given[name]))
         except Refused as error:
@@ -236,6 +272,12 @@ class Batch:
                 findings += part.exclusion.find_conflicts(part.runner.resource, part.wanted, removes=part.removes)
                 findings += part.exclusion.find_kept(part.runner.resource, part.params.get("keep") or ())
         refuse(findings)
+
+    def refuse_doubts(self) -> None:
+        for part in self.parts:
+            if part.withdrawal:
+                part.review_withdrawal(self.connections.client(part.runner))
+        refuse(self.connections.list_refusals())
 
     def result(self) -> dict[str, Any]:
         self._refuse_excluded()

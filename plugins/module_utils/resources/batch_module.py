@@ -28,4 +28,4 @@ class BatchModule(Module):
 
     @property
     def masked_spec(self) -> dict[str, Any]:
-        return {**self.argument_spec, "config": batch.spec(self.used)}
+        return {**self.argument_spec, "config": batch.spec(self.used), "tracking": batch.MASKED_TRACKING}

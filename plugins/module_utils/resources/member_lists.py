@@ -18,8 +18,8 @@ NOTE = (
 )
 
 WHOLE_NOTE = (
-    "O(config[].{}) grants access, so it is set as a whole, also with O(state=merged). To manage the list by hand, leave the"
-    " option out."
+    "O(config[].{}) grants access, so it is set as a whole, also with O(state=merged). Without the option, the module leaves"
+    " the list alone."
 )
 
 

@@ -30,7 +30,15 @@ def reasons(resource: Resource, api: Api, wanted: Sequence[Wanted]) -> dict[str,
                 waiting.setdefault(item.key, f"{_NAMES} {one.resource.name} {one.name}")
     if waiting and resource.awaited:
         api.skipped.update((type(resource), key) for key in waiting.keys() - resource.names(api))
-    return waiting | found
+    return waiting | found | _list_outdated(resource, api, wanted)
+
+
+def _list_outdated(resource: Resource, api: Api, wanted: Sequence[Wanted]) -> dict[str, str]:
+    """An ordered list is one item."""
+    prefix = f"{resource.module} "
+    identities = {key.removeprefix(prefix) for key in api.outdated if key.startswith(prefix)}
+    keys = [item.key for item in wanted if item.key in identities or (identities and resource.listed)]
+    return dict.fromkeys(keys, "this checkout lacks a commit that has changed it")
 
 
 def warning(resource: Resource, key: str, reason: str) -> Sentence:

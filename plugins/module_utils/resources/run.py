@@ -248,6 +248,8 @@ class Run:
             self.compare(wanted, after)
             if self.api.memory:
                 self.api.memory.forget_departed(self.resource, after)
+        if self.api.withdrawal and self.api.installed:
+            self.api.withdrawal.observe(self.resource, present, present if self.module.check_mode else after)
         if self.api.forecast:
             self.api.forecast.record(self.resource, self.api, _staying(wanted), self._left_behind(changes, after))
         result = {
@@ -262,14 +264,24 @@ class Run:
             result["left"] = len(left)
         return result
 
+    def review_withdrawal(self, state: str, wanted: Sequence[Wanted]) -> None:
+        """Let the withdrawal find its doubts, ahead of the changes of all modules."""
+        self.named = self.api.withdrawal.list_identities(self.resource.module)
+        if self.named and self.api.installed:
+            self.api.withdrawal.review(self.resource, state, wanted, self._read())
+
     def _wanted_and_present(self, state: str, wanted: Sequence[Wanted]) -> tuple[Sequence[Wanted], dict[str, Present]]:
         """Return the items that can be compared now, and what exists."""
         reads_all = state == "overridden" or (state == "gathered" and not wanted)
         if self.api.installed:
             wanted = self._without_postponed(wanted)
+        withdrawal = self.api.withdrawal if self.api.installed and state != "gathered" else None
         if not reads_all:
-            self.named = [item.key for item in wanted]
+            dropped = withdrawal.list_identities(self.resource.module) if withdrawal else []
+            self.named = [*(item.key for item in wanted), *dropped]
         present = self._read()
+        if withdrawal:
+            wanted = withdrawal.extend(self.resource, state, wanted, present)
         if self.api.installed and state != "deleted":
             wanted = self._settled(wanted)
         if state not in ("gathered", "deleted"):

@@ -6,7 +6,10 @@
 
 from __future__ import annotations
 
+import os
+import re
 import subprocess
+from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -51,6 +54,26 @@ def read_checkout(directory: Path) -> Checkout:
     if is_shallow or len(ancestors) == _MOST_ANCESTORS:
         return replace(checkout, complete_since=times[-1])
     return checkout
+
+
+def identify_inventory(directory: Path, sources: Sequence[str]) -> list[str]:
+    """Return texts of which each is the same in all clones, and differs for any other inventory. C(sources): its paths."""
+    try:
+        top = _git(directory, "rev-parse", "--show-toplevel")
+        if not _git(directory, "ls-files") and _git(
+            directory, "ls-files", "--others", "--ignored", "--exclude-standard"
+        ):
+            return []
+        # a shallow clone takes its oldest commit for the first one, so that only its URL tells
+        repositories = _git(directory, "rev-list", "--max-parents=0", "HEAD").split()
+        url = _git(directory, "config", "--default=", "remote.origin.url")
+    except _FAILURES:
+        return []
+    if url:
+        # without the protocol and the login, which differ between people
+        repositories.append("/".join(re.split("[/:]", url.rstrip("/").removesuffix(".git"))[-2:]))
+    inside = [os.path.relpath(source, top) for source in sources]
+    return [f"{repository} {inside}" for repository in repositories]
 
 
 def _abbreviate(commits: list[str]) -> str:

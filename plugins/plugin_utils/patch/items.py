@@ -97,7 +97,7 @@ class Items:
 
     @cached_property
     def _guests(self) -> dict[str, tuple[int, Entry]]:
-        entries = [read_entry(one, self.site, position) for position, one in enumerate(self.values[GUESTS])]
+        entries = [read_entry(one, self.site, position) for position, one in enumerate(self.values.get(GUESTS, ()))]
         return {entry.key: (position, entry) for position, entry in enumerate(entries)}
 
     def _is_short(self, resource: Resource, key: str) -> bool:

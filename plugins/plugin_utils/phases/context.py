@@ -130,6 +130,11 @@ class Host:
         self.run, self.name, self._variables = run, name, variables
         self.memory: dict[object, Any] = {}
 
+    @property
+    def variables(self) -> Data:
+        """As Ansible has loaded them, with their templates."""
+        return self._variables
+
     @cached_property
     def values(self) -> Values:
         return Values(self.name, self._variables, self.run.loader)

@@ -21,6 +21,8 @@ _PLACEMENTS = ("ha_group", "ha_rule")
 KINDS = {kind_of(one): one for one in RESOURCES if one.variable in LISTS or one.module in _PLACEMENTS}
 # its variable is a dictionary of switches
 del KINDS["ceph_flags"]
+# The kinds to which pve_guests adds
+OF_GUESTS = (*GUESTS, "guest_firewall")
 
 
 def variable_of(kind: str) -> str:
@@ -29,7 +31,7 @@ def variable_of(kind: str) -> str:
 
 def is_set(host: Host, kind: str) -> bool:
     """Return whether the inventory sets a list that can declare such objects, if only an empty one."""
-    if kind in (*GUESTS, "guest_firewall") and "pve_guests" in host.values:
+    if kind in OF_GUESTS and "pve_guests" in host.values:
         return True
     return variable_of(kind) in host.values
 
@@ -56,32 +58,44 @@ def state_of(host: Host, kind: str) -> str:
     return "merged"
 
 
+def list_items(host: Host, kind: str, *, with_derived: bool = False) -> Iterator[tuple[str, Data]]:
+    """Yield the declared items with their identities."""
+    if state_of(host, kind) == "deleted":
+        return
+    resource = KINDS[kind]()
+    for item in (*_items(host, kind), *(_derived(host, kind) if with_derived else ())):
+        if item.get("state") != "absent":
+            yield from ((identity, item) for identity in _identities(resource, item))
+
+
 def declared(host: Host, kind: str) -> dict[str, str]:
     """Return the identities with their marks."""
-    if state_of(host, kind) == "deleted":
-        return {}
-    resource, found = KINDS[kind](), {}
-    for item in _items(host, kind):
-        if item.get("state") != "absent":
-            name = item.get("hostname", item.get("name")) if kind in GUESTS else ""
-            found.update(dict.fromkeys(_identities(resource, item), mark(name)))
+    found = {}
+    for identity, item in list_items(host, kind):
+        found[identity] = mark(item.get("hostname", item.get("name")) if kind in GUESTS else "")
     return found
+
+
+def list_removed(host: Host, kind: str) -> list[str]:
+    resource = KINDS[kind]()
+    items = host.values.absent(variable_of(kind))
+    deletes_all = state_of(host, kind) == "deleted"
+    items += [dict(item) for item in _items(host, kind) if deletes_all or item.get("state") == "absent"]
+    return [identity for item in items for identity in _identities(resource, item)]
 
 
 def accounted(host: Host, kind: str) -> list[str]:
     """Return what the list does not declare, although the inventory says what becomes of it."""
     resource = KINDS[kind]()
-    items = host.values.absent(variable_of(kind))
-    deletes_all = state_of(host, kind) == "deleted"
-    items += [dict(item) for item in _items(host, kind) if deletes_all or item.get("state") == "absent"]
-    return [identity for item in (*items, *_derived(host, kind)) for identity in _identities(resource, item)]
+    derived = [identity for item in _derived(host, kind) for identity in _identities(resource, item)]
+    return [*list_removed(host, kind), *derived]
 
 
 def _items(host: Host, kind: str) -> list[Data]:
     if kind == "guest_image":
         return guest.images(host)
     items = list(host.values.get(variable_of(kind), ()))
-    if kind in (*GUESTS, "guest_firewall"):
+    if kind in OF_GUESTS:
         stages = guest.unlimited(host)
         items += [*stages.first.get(kind, ()), *stages.late.get(kind, ())]
     return items

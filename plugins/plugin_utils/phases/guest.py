@@ -257,7 +257,7 @@ def _selected_names(host: Host) -> set[str]:
 def _without_other_reservations(host: Host) -> list[Data]:
     """Guests with fixed addresses stay, because NetBox must not choose those."""
     selected, default = _selected_names(host), (host.values.get("pve_guest_defaults") or {}).get("address")
-    guests = host.values["pve_guests"]
+    guests = host.values.get("pve_guests", ())
     return [one for one in guests if str(one["name"]) in selected or one.get("address", default) != NETBOX]
 
 

@@ -14,6 +14,7 @@ from ansible.release import __version__
 
 from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.sdn.objects import TABLES as SDN_LISTS
+from ...module_utils.resources.tracking.grants import GRANTING
 from . import (
     alerts,
     backup,
@@ -113,6 +114,8 @@ def _selected(host: Host, parts: Parts) -> Data:
     modules = found.keys() - firewall.OBJECTS.keys()
     if "vm" in found:
         modules.add("guest_firewall")
+        # for the rules that the inventory has dropped
+        found.setdefault("guest_firewall", {})
     return removals.added(host, found, modules)
 
 
@@ -188,5 +191,6 @@ def cluster(host: Host) -> Work:
 
 @NODE.step("resources", leaf=True)
 def node(host: Host) -> Work:
-    if config := {module: options for module, options in _selected(host, OF_NODE).items() if "config" in options}:
+    selected = _selected(host, OF_NODE)
+    if config := {module: options for module, options in selected.items() if "config" in options or module in GRANTING}:
         yield Call({"config": config})

@@ -19,13 +19,17 @@ from ansible.errors import AnsibleError
 
 from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.core.findings import Invalid
+from ...module_utils.resources.tracking.edits import VARIABLE
+from ...module_utils.resources.tracking.grants import GRANTING, GUEST_FIREWALL, RULE_LISTS, Grant, pack
 from ...module_utils.resources.tracking.record import SERVER
+from ...module_utils.resources.tracking.request import Request
 from ...module_utils.resources.tracking.revisions import DIGITS, Checkout
-from ...module_utils.resources.tracking.run import CLUSTER, Request
-from ..common.checkout import read_checkout
+from ...module_utils.resources.tracking.run import CLUSTER
+from ..common.checkout import identify_inventory, read_checkout
 from ..common.runs import login
 from ..validation.values import SPECS
-from . import declarations, exclusion, selection
+from . import declarations, digests, exclusion, grants, provenance, selection
+from .backup_conflicts import is_recovering
 from .context import Data, Host, cached
 from .declarations import KINDS
 from .model import Call, Step
@@ -33,7 +37,7 @@ from .model import Call, Step
 NODE = "node"
 _SCOPE_OF_PART = {"node": NODE, "backup_server": SERVER}
 _SCOPE_OF_STEP = {
-    **dict.fromkeys(("resources.cluster", "firewall.unlisted", "ha.resources"), CLUSTER),
+    **dict.fromkeys(("resources.cluster", "firewall.unlisted", "ha.resources", "templates.finish"), CLUSTER),
     **dict.fromkeys(("certificate.accounts", "certificate.unlisted", "ceph.data", "gateways.buckets"), CLUSTER),
     "node_options.node": NODE,
     "backup_server.configuration": SERVER,
@@ -48,15 +52,33 @@ _UNCOUNTED = (
 _UNREADABLE = (ProxmoxError, AnsibleError, Invalid)
 
 
+def _shorten(text: str) -> str:
+    return hashlib.sha256(text.encode(errors="replace")).hexdigest()[:12]
+
+
+def _list_paths(host: Host) -> list[str]:
+    return sorted(os.path.realpath(str(path)) for path in host.run.variables.get("ansible_inventory_sources", ()))
+
+
 def _source(host: Host) -> str:
     """AWX gives every inventory the same path."""
-    variables = host.run.variables
-    paths = sorted(os.path.realpath(str(path)) for path in variables.get("ansible_inventory_sources", ()))
-    return hashlib.sha256(str(variables.get("awx_inventory_id", paths)).encode()).hexdigest()[:12]
+    return _shorten(str(host.run.variables.get("awx_inventory_id", _list_paths(host))))
 
 
 @cached
-def _checkout(host: Host) -> Checkout:
+def _list_proofs(host: Host) -> list[str]:
+    """Return digests that no other inventory has. Two controllers may each have their own /etc/ansible/hosts."""
+    variables = host.run.variables
+    if "awx_inventory_id" in variables:
+        return [_source(host)]
+    texts = [f"{socket.gethostname()} {_source(host)}"]
+    if variables.get("inventory_dir"):
+        texts += identify_inventory(Path(variables["inventory_dir"]), _list_paths(host))
+    return list(map(_shorten, texts))
+
+
+@cached
+def read_own_checkout(host: Host) -> Checkout:
     variables = host.run.variables
     if "awx_job_id" in variables:
         commit = str(variables.get("awx_project_revision") or "")[:DIGITS]
@@ -64,7 +86,7 @@ def _checkout(host: Host) -> Checkout:
     if not variables.get("inventory_dir"):
         return Checkout()
     person = f"{login()}@{socket.gethostname()}"
-    place = hashlib.sha256(f"{person} {_source(host)}".encode()).hexdigest()[:12]
+    place = _shorten(f"{person} {_source(host)}")
     superseded = host.values.get("pve_superseded_commits", [])
     return replace(read_checkout(Path(variables["inventory_dir"])), person=person, place=place, superseded=superseded)
 
@@ -79,16 +101,66 @@ def _request(host: Host, scope: str) -> Request:
     values = host.values
     place = f"{NODE}-{values.read('pve_host_name').value}" if scope == NODE else scope
     untracked = values.get("pve_untracked", [])
-    name, checkout = values.get("pve_inventory_name", ""), vars(_checkout(host.run.own))
-    return Request(place, name, _source(host), declared, untracked=untracked, checkout=checkout)
+    name, checkout = values.get("pve_inventory_name", ""), read_own_checkout(host.run.own)
+    request = Request(place, name, _source(host), declared, untracked=untracked, checkout=vars(checkout))
+    request.repairs, request.proofs = is_recovering(host), _list_proofs(host.run.own)
+    _add_grants(host, request)
+    request.replaced = [kind for kind in declared if KINDS[kind].member_lists and _is_replaced(host, kind)]
+    if checkout.commit:
+        _add_digests(host, request)
+    return request
+
+
+def _add_grants(host: Host, request: Request) -> None:
+    """Nothing is withdrawn from a list that cannot be read."""
+    granted: list[Grant] = []
+    for kind in (kind for kind in GRANTING if kind in request.declared):
+        with suppress(*_UNREADABLE):
+            names = grants.trace_inputs(host, kind)
+            accounted = [*declarations.list_removed(host, kind), *grants.list_needed_by_storages(host, kind)]
+            granted += list(grants.list_granted(host, kind))
+            request.accounted[kind], request.inputs[kind] = accounted, provenance.describe_inputs(host, names)
+            if variable := provenance.find_external(host, names):
+                request.external[kind] = variable
+    request.granted, request.files = pack(set(granted)), list(provenance.list_files(host))
+
+
+def _is_replaced(host: Host, kind: str) -> bool:
+    name = provenance.find_external(host, grants.trace_inputs(host, kind))
+    return bool(name and provenance.describe_inputs(host, {name})[name])
+
+
+def _add_digests(host: Host, request: Request) -> None:
+    for kind in request.declared:
+        with suppress(*_UNREADABLE):
+            if (found := digests.of_items(host, kind)) is not None:
+                request.digests[kind] = found
+            if _is_swept(host, kind):
+                request.sweeping.append(kind)
+    if request.scope != CLUSTER:
+        request.digests[VARIABLE] = digests.of_variables(host)
+
+
+def _is_swept(host: Host, kind: str) -> bool:
+    """The other modules hold back the removal of what a missing commit has added."""
+    state = declarations.state_of(host, kind)
+    if kind in RULE_LISTS:
+        return state in ("replaced", "overridden")
+    return state == "overridden" and KINDS[kind].module == "sdn"
 
 
 def _modules_with_items(config: Data) -> Iterator[str]:
     for module, options in config.items():
         if module == "ha":
             yield from ("ha_group", "ha_resource", "ha_rule")
-        elif options.get("config") or (module == "sdn" and any(isinstance(one, list) for one in options.values())):
+        elif module in GRANTING or _has_items(module, options):
             yield module
+
+
+def _has_items(module: str, options: Data) -> bool:
+    if module == "sdn":
+        return any(isinstance(one, list) for one in options.values())
+    return bool(options.get("config"))
 
 
 def recording(host: Host, scope: str, configs: Collection[Data]) -> Data:
@@ -107,14 +179,22 @@ def survey(host: Host, scope: str, tags: Collection[str] | None = None) -> Data:
     for kind in request.declared:
         with suppress(*_UNREADABLE):
             if tags is None or (_tag(kind) in tags and declarations.state_of(host, kind) != "overridden"):
-                accounted[kind] = declarations.accounted(host, kind)
-    request.accounted, request.kinds = accounted, list(accounted)
+                accounted[kind] = [*request.accounted.get(kind, ()), *declarations.accounted(host, kind)]
+    request.accounted |= accounted
+    request.kinds = list(accounted)
     if not host.node.get("ceph", {}).get("answers"):
         request.kinds = [kind for kind in request.kinds if KINDS[kind].part != "ceph"]
     if scope == CLUSTER:
         with suppress(*_UNREADABLE):
             request.excluded = exclusion.options(host)
     request.counted = [kind for kind in request.kinds if kind not in _UNCOUNTED]
+    return vars(request)
+
+
+def survey_grants(host: Host, scope: str) -> Data:
+    """Without dropped grants in the record, the host makes no API call."""
+    request = _request(host, scope)
+    request.kinds = [kind for kind in request.inputs if kind not in (*request.external, GUEST_FIREWALL)]
     return vars(request)
 
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 import functools
 from collections.abc import Callable, Iterable
 
-from ..phases import registry
+from ..phases import checkout, registry
 from ..phases.context import Host
 from ..phases.model import Phase, Step
 from . import comparison, hook_facts, hook_preview, outlook
@@ -28,7 +28,9 @@ class Catalog:
             self.decisions.update(phase.decisions)
 
 
-_OF_SITE = Catalog([*registry.PHASES, comparison.PHASE, hook_facts.PHASE, hook_preview.PHASE, outlook.PHASE])
+_OF_SITE = Catalog(
+    [*registry.PHASES, checkout.PHASE, comparison.PHASE, hook_facts.PHASE, hook_preview.PHASE, outlook.PHASE]
+)
 
 
 @functools.cache

@@ -367,6 +367,12 @@ def plan(host: Host) -> Work:
     if reinstalled := list(rejoining.list_unconfirmed(host)):
         yield from reinstalled
         return
+    refusals = [
+        (name, text) for name in taking_part(run) for text in run.host(name).result(COMPARED).get("refusals", ())
+    ]
+    if refusals and not run.variables.get("__pve_planning"):
+        yield from (Problem(f"{text}\nNothing was changed.") for text in repeats.once(refusals))
+        return
     if not (wanted(host) and useful(host)):
         return
     # Ansible drops a host whose include fails, in spite of a rescue
@@ -483,6 +489,11 @@ def undeclared(run: Run) -> dict[str, list[Data]]:
     return {name: run.host(name).result(COMPARED).get("undeclared", []) for name in taking_part(run)}
 
 
+def count_dropped(run: Run) -> int:
+    """Return how many objects have left the inventory, and are neither removed nor handed over."""
+    return sum(one["former"] and not one["shared"] for objects in undeclared(run).values() for one in objects)
+
+
 def list_missing_commits(run: Run) -> list[str]:
     """Return a sentence for each applied commit that this checkout does not contain."""
     sentences = []
@@ -505,6 +516,8 @@ def verdict(host: Host) -> Work:
     elif host.values.get("pve_plan_fail") and set(kinds) - {"unknown"}:
         problems = f" and {kinds.count('problem')} problems" if "problem" in kinds else ""
         yield Problem(f"The plan has {kinds.count('change')} changes{problems}.")
+    elif host.values.get("pve_plan_fail") and (dropped := count_dropped(host.run)):
+        yield Problem(f"Objects that are no longer in the inventory: {dropped}. Remove them, or hand them over.")
     elif host.values.get("pve_plan_fail") and hook_lines.has_failed(host.run, host.result(PLAN)["lines"]):
         yield Problem("The preview of a hook has failed, so the plan may lack changes.")
     elif "problem" in kinds and awx.is_job(host.run.variables):

@@ -70,10 +70,10 @@ def _count(number: int, noun: str) -> str:
     return f"{number} {noun}{'s' * (number != 1)}"
 
 
-def last_line(lines: Sequence[Line], unread: Sequence[str], *, verified: bool) -> str:
+def last_line(lines: Sequence[Line], unread: Sequence[str], *, verified: bool, dropped: int = 0) -> str:
     """C(unread): hosts that answer, but cannot be compared. site.yml may get further, for example by installing Python.
 
-    C(verified): whether the health of the cluster was checked.
+    C(verified): whether the health of the cluster was checked. C(dropped): the objects that have left the inventory, and stay.
     """
     problems = sum(one["kind"] == "problem" and one["host"] not in unread for one in lines)
     changes = sum(one["kind"] == "change" for one in lines)
@@ -87,6 +87,8 @@ def last_line(lines: Sequence[Line], unread: Sequence[str], *, verified: bool) -
         return f"site.yml may fail: {', '.join(unread)} cannot be compared."
     if any(one["id"] == "ceph_end.health" for one in lines):
         return f"site.yml may fail at its end, because Ceph is not healthy. Before that: {_count(changes, 'change')}."
+    if dropped and not (changes or open_):
+        return f"site.yml would change nothing, and leave {_count(dropped, 'object')} that the inventory no longer has."
     if verified and not (changes or open_):
         return "Nothing to do. site.yml would not fail."
     if not (changes or open_):
@@ -100,7 +102,8 @@ def plan(host: Host) -> Work:
     lines = [*_failed_checks(run), *host.result(PLAN)["lines"], *_health_problems(run)]
     unread = [name for name in comparison.silent(run) if not run.host(name).result(SEEN).get("unreachable")]
     verified = "findings" in _registered(run, _HEALTH)
-    yield Call(returns={"lines": lines, "last_line": last_line(lines, unread, verified=verified)})
+    verdict = last_line(lines, unread, verified=verified, dropped=comparison.count_dropped(run))
+    yield Call(returns={"lines": lines, "last_line": verdict})
 
 
 @PHASE.decision

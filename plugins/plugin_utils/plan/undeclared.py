@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The plan's notes on objects that the inventory does not declare. They are no lines, so they are neither drift nor approved."""
+"""The plan's notes on objects that the inventory does not declare. They are no lines, so they are not approved."""
 
 from __future__ import annotations
 

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ...module_utils.operations import planned
@@ -23,10 +23,12 @@ _BATCHES = ("resources", "resources_info")
 def reduced(module: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
     """Return the arguments without the resource modules that the host would only import and skip."""
     found = dict(arguments)
+    # only the host knows whether they have anything to withdraw
+    kept = {kind for request in arguments.get("tracking", ()) for kind in request.get("inputs", ())}
     if module in _BATCHES:
-        found["config"] = _with_work(arguments["config"])
+        found["config"] = _with_work(arguments["config"], kept)
     elif module == "planned_changes":
-        found["steps"] = [{**step, "modules": _with_work(step["modules"])} for step in arguments["steps"]]
+        found["steps"] = [{**step, "modules": _with_work(step["modules"], kept)} for step in arguments["steps"]]
     return found
 
 
@@ -55,25 +57,26 @@ def _unused(module: str, arguments: Mapping[str, Any]) -> list[str]:
     takes_back = any("take_back_from" in options for options in calls)
     excludes = any(batch.EXCLUDED in step["modules"] for step in arguments["steps"])
     excludes |= any(request.get("excluded") for request in arguments.get("tracking", ()))
-    removes_osds = any((step["modules"].get("ceph_osd") or {}).get("state") == "absent" for step in arguments["steps"])
+    osd_states = {(step["modules"].get("ceph_osd") or {}).get("state") for step in arguments["steps"]}
     names = {name for step in arguments["steps"] for name in step["modules"]}
     of_cluster = "ha" in names or any(not name.startswith("pbs_") for name in batch.runners(names))
     return [
         *(() if of_cluster else ("module_utils.resources.relations.cluster_state",)),
-        *(() if removes_osds else ("module_utils.ceph.osd.removal", "module_utils.ceph.osd.neighbors")),
+        *(() if "absent" in osd_states else ("module_utils.ceph.osd.removal", "module_utils.ceph.osd.neighbors")),
         *(() if excludes else ("module_utils.resources.exclusion",)),
         *(() if takes_back else ("module_utils.disks.take_back", "module_utils.ceph.osd.take_back")),
         "module_utils.ceph.osd.apply",
+        *(() if "gathered" in osd_states else ("module_utils.ceph.osd.gathering",)),
         "module_utils.core.history.recorder",
         "module_utils.resources.tracking.tasks",
         *(file for name, file in by_option.items() if not arguments.get(name)),
     ]
 
 
-def _with_work(modules: Mapping[str, Any]) -> dict[str, Any]:
+def _with_work(modules: Mapping[str, Any], kept: Collection[str]) -> dict[str, Any]:
     found = dict(modules)
     for name, runner in batch.runners(modules).items():
-        if batch.is_idle(runner, modules[name] or {}):
+        if name not in kept and batch.is_idle(runner, modules[name] or {}):
             del found[name]
     return found
 

@@ -29,20 +29,20 @@ argument_specs:
       pve_plan_fail:
         type: bool
         default: false
-        description: Whether C(plan.yml) fails if there is something to do, so that C(ansible-playbook) exits with 2.
+        description: Whether C(plan.yml) fails if it finds drift, so that C(ansible-playbook) exits with 2.
       pve_inventory_name:
         type: str
         version_added: 0.5.0
         description: >-
-          Name that distinguishes this inventory from others that manage the same cluster. The plan uses the name to track the
-          objects that this inventory no longer declares. Without a name, an inventory is recognized by its path or its
-          content.
+          Name that distinguishes this inventory from others that manage the same cluster. Runs use the name to find what this
+          inventory has declared and granted before. Without a name, an inventory is recognized by its repository or its path.
       pve_untracked:
         type: list
         elements: str
         version_added: 0.5.0
         description: >-
-          Objects that the inventory no longer declares and that the plan should stop listing, such as C(user alice@pve).
+          Objects that the inventory no longer declares and hands over, such as C(user alice@pve). They are neither withdrawn nor
+          listed as drift.
       pve_superseded_commits:
         type: list
         elements: str

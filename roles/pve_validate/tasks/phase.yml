@@ -1,13 +1,11 @@
 ---
-# For the playbook of a single phase. Only the first play of a run validates.
+# For the playbook of a single phase.
 - name: Validate the inventory
-  baremetal.proxmox.validate_inventory:
-    pattern: "{{ pve_hosts | default('pve') }}"
-    hosts: "{{ query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve' if 'pve' in groups else 'all:!all')) }}"
-    fail: true
-    partial: true
-  delegate_to: localhost
-  run_once: true
-  register: __pve_validate
-  when: __pve_validate is undefined
-  tags: [validate]
+  ansible.builtin.import_tasks: inventory.yml
+
+- name: Check whether the checkout is behind
+  ansible.builtin.include_tasks:
+    file: checkout.yml
+    apply: {tags: [always]}
+  when: lookup('baremetal.proxmox.due', 'checkout.unchecked')
+  tags: [always]

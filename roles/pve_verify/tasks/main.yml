@@ -12,6 +12,15 @@
     - name: Test the notification targets
       ansible.builtin.import_tasks: messages.yml
 
+- name: Look for access that the inventory no longer grants
+  baremetal.proxmox.step: {name: verify.grants, item: "{{ item }}"}
+  loop: "{{ query('baremetal.proxmox.decided', 'verify.grants') }}"
+  delegate_to: "{{ item }}"
+  register: __pve_verify_grants
+  # The verdict reports a host that does not answer
+  ignore_unreachable: true
+  any_errors_fatal: false
+
 - name: Look for problems
   baremetal.proxmox.step: {name: verify.verdict}
   run_once: true

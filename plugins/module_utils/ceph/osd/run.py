@@ -25,7 +25,6 @@ from .creation import Creation
 from .default_sizes import DefaultSizes
 from .disk_safety import DiskSafety
 from .disks import Disk, Disks
-from .gathering import gathered
 from .options import OsdEntry
 from .steps import Configure, Create, OsdPlan, OsdStep
 
@@ -78,6 +77,9 @@ class OsdRun:
     def _main(self, entries: list[OsdEntry]) -> dict[str, Any]:
         self._read()
         if self.params["state"] == "gathered":
+            # a comparison is sent without it (shipping/subjects.py)
+            from .gathering import gathered
+
             found, notes = gathered(self.safety, self.node)
             for note in notes:
                 self.module.warn(f"{note}.")

@@ -148,6 +148,9 @@ class GuestFirewall(WithLists):
                 found.append(row)
         return found
 
+    def entry(self, entry: Mapping[str, Any]) -> tuple[str, Item]:
+        return rules.identify(entry)
+
     def unknown(self, row: Row, variant: Variant) -> Iterable[tuple[str, str]]:
         return [*super().unknown(row, variant), *existing.unknown(row.get("answers", {}))]
 
@@ -180,6 +183,12 @@ class GuestFirewall(WithLists):
             if kept := [one for one in self.field(option).kind.read(row[option]) or () if one["name"] in names]:
                 values[option] = list((guest_lists.by_name(kept) | guest_lists.by_name(values.get(option))).values())
         return replace(item, values=values)
+
+    def withdraw(self, item: Wanted, present: Item) -> Item:
+        return {
+            **present,
+            "rules": reorder.withdraw(present.get("rules", ()), item.withdrawn, item.values.get("rules") or ()),
+        }
 
     def prepare(self, values: Item, present: Item | None) -> Item:
         addresses, peers = (values.pop(name, None) or [] for name in ("addresses", "vrrp_peers"))

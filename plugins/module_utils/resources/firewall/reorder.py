@@ -246,6 +246,24 @@ def without(now: Sequence[Rule], given: Sequence[Rule]) -> list[Rule]:
     return [rule for rule, place in zip(now, places, strict=True) if place is None]
 
 
+def withdraw(now: Sequence[Rule], withdrawn: Sequence[Rule], given: Sequence[Rule]) -> list[Rule]:
+    """Remove every copy of the withdrawn rules. A new rule that differs from one in a single key takes its position."""
+    gone, known = set(map(key, withdrawn)), set(map(key, now))
+    new = [rule for rule in given if key(rule) not in known] if gone else []
+    result = []
+    for rule in now:
+        if key(rule) not in gone:
+            result.append(rule)
+        elif edited := next((one for one in new if _count_differences(one, rule) == 1), None):
+            new.remove(edited)
+            result.append(tidy(edited))
+    return result
+
+
+def _count_differences(one: Rule, other: Rule) -> int:
+    return sum(left != right for left, right in zip(key(one), key(other), strict=True))
+
+
 def with_all(now: Sequence[Rule], given: Sequence[Rule]) -> list[Rule]:
     """The present rules, with all given ones in the given order. Other rules keep their place.
 

@@ -64,8 +64,10 @@ class _Rules(FirewallResource, OrderedList):
             yield from icmp.problems(api, change, "", self.named_anew(change)["rules"])
 
     def entry(self, entry: Mapping[str, Any]) -> tuple[str, Item]:
-        head = rules.matching(entry)
-        return rules.shown(head), head
+        return rules.identify(entry)
+
+    def withdraw(self, item: Any, present: Item) -> Item:
+        return {"rules": reorder.withdraw(present.get("rules", ()), item.withdrawn, item.values.get("rules") or ())}
 
     def combine(self, state: str, present: Sequence[Any], given: Sequence[Any]) -> Sequence[Any]:
         return reorder.combine(state, present, given)

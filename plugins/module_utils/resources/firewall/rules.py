@@ -236,6 +236,12 @@ def matching(rule: Mapping[str, Any]) -> Rule:
     return {name: value for name, value in zip(_MATCH, key(rule), strict=True) if value}
 
 
+def identify(rule: Mapping[str, Any]) -> tuple[str, Rule]:
+    """Return what a record calls a rule, and the keys that identify it."""
+    head = matching(rule)
+    return shown(head), head
+
+
 def references(rule: Mapping[str, Any]) -> Iterator[tuple[str, str, str]]:
     """What a rule names: the option, C(alias), C(ipset) or C(group), and the name. IP sets of SDN are left out."""
     if rule.get("type") == "group":

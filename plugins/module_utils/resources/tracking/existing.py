@@ -15,18 +15,23 @@ from ...core.resource import Item, OrderedList, Resource
 from ...view.cluster import ClusterView
 from .. import batch
 from ..run import version_of
+from .grants import USERS
 
 GUESTS = {"vm": "qemu", "container": "lxc"}
 
 
 @dataclass(frozen=True)
 class Existing:
-    """C(head): the keys that identify it in its list. C(name): that of a guest. C(standard): no person has created it."""
+    """C(head): the keys that identify it in its list. C(name): that of a guest. C(standard): no person has created it.
+
+    C(disabled): a user who cannot log in.
+    """
 
     identity: str
     head: Item
     name: str = ""
     standard: bool = False
+    disabled: bool = False
 
 
 def kind_of(resource: Resource | type[Resource]) -> str:
@@ -37,6 +42,12 @@ def kind_of(resource: Resource | type[Resource]) -> str:
 def module_of(kind: str) -> str:
     """Return the module whose code lists this kind."""
     return "sdn" if kind.startswith("sdn_") else kind
+
+
+def find_resource(kind: str) -> Resource:
+    module = module_of(kind)
+    (resource,) = (one for one in batch.runners([module])[module].resources() if kind_of(one) == kind)
+    return resource
 
 
 def read(
@@ -85,4 +96,7 @@ def _described(resource: Resource, present: Present, *, fresh: bool) -> Iterator
     elif present.key not in resource.protected and not resource.built_in(present.raw):
         name = resource.place(present.key)[1]
         standard = fresh or resource.always(name) or not resource.in_inventory(present.raw)
-        yield Existing(present.key, resource.identifying(present.config(resource)), standard=standard)
+        disabled = resource.module in USERS and present.values.get("enable") is False
+        yield Existing(
+            present.key, resource.identifying(present.config(resource)), standard=standard, disabled=disabled
+        )

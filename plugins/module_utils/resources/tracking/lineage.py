@@ -46,6 +46,9 @@ class Lineage:
         ahead = self.list_ahead(lacking)
         return [revision.commit for revision in self._missing if revision not in ahead and not revision.uncommitted]
 
+    def may_be_merged(self, revision: Revision) -> bool:
+        return self._checkout.may_replace(revision)
+
     def is_unproven(self, revision: Revision) -> bool:
         """Return whether a missing commit may have been merged, but has added nothing to this record that could tell."""
         return not (revision.has_added or revision.uncommitted) and self._checkout.may_replace(revision)
@@ -116,10 +119,7 @@ def describe_absence(revisions: Sequence[Revision]) -> list[str]:
         if revision.uncommitted:
             what = f"uncommitted changes to {what}"
         sentences.append(
-            one_line(
-                f"This checkout is behind: {revision.person} has applied {what}, which it does not contain."
-                " site.yml may undo those changes."
-            )
+            one_line(f"This checkout is behind: {revision.person} has applied {what}, which it does not contain.")
         )
     return [*sentences, describe_remedy(revisions)] if revisions else []
 

@@ -10,7 +10,7 @@ dropped what it has never had, so the removal of such members and objects is hel
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import replace
 
@@ -23,17 +23,26 @@ from .record import Members, Objects, Record, label_members, label_objects
 from .revisions import Checkout
 
 _UNKNOWN = "because no earlier run has listed it. To remove it, use the state replaced"
+_GUESSED = "An inventory that resembles this one may have listed that. Give this one a pve_inventory_name"
 
 
 class Memory:
     """C(own): the record before this run. C(others): those of other inventories.
 
     C(lacking): the objects of the record that this checkout does not declare.
+    C(replaced): the kinds whose lists are not those of the inventory. C(is_guessed): the record may be that of another one.
     C(listed): the members that the items of this run list. C(applied): the members to record for these items.
     """
 
     def __init__(
-        self, own: Record, others: Iterable[Record] = (), lacking: Objects | None = None, lineage: Lineage | None = None
+        self,
+        own: Record,
+        others: Iterable[Record] = (),
+        lacking: Objects | None = None,
+        lineage: Lineage | None = None,
+        *,
+        replaced: Collection[str] = (),
+        is_guessed: bool = False,
     ) -> None:
         self._own = deepcopy(own)
         self._others = list(others)
@@ -41,6 +50,8 @@ class Memory:
         self._lineage = lineage or Lineage(Checkout(), ())
         self._held_back: dict[str, None] = {}
         self._held_labels: set[str] = set()
+        self._replaced, self._is_guessed = replaced, is_guessed
+        self._doubted: dict[str, None] = {}
         self.listed: Members = {}
         self.applied: Members = {}
 
@@ -52,7 +63,9 @@ class Memory:
         """Return a message for each removal that was held back since the last call."""
         remedy = describe_remedy(self._lineage.list_protecting(self._held_labels))
         texts = [f"Not removed, because this checkout is behind: {what}. {remedy}" for what in self._held_back]
+        texts += [f"Not removed: {what}. {_GUESSED}" for what in self._doubted]
         self._held_back.clear()
+        self._doubted.clear()
         return texts
 
     def keep_members(
@@ -77,6 +90,9 @@ class Memory:
                     if staying and item.key not in self._own.members.get(resource.module, {}):
                         problem = f"does not list {some(sorted(staying))}, but that is kept {_UNKNOWN}"
                         warn(item.finding(members.option, problem, warning=True))
+                    if self._is_guessed and state == "merged" and unlisted - staying:
+                        self._doubted[_describe(resource, item, members, unlisted - staying)] = None
+                        staying = unlisted
                     staying |= self._hold_members(resource, item, members, unlisted - staying)
                     kept = [entry for entry in members.read_entries(current) if members.name_member(entry) in staying]
                     if kept:
@@ -102,7 +118,7 @@ class Memory:
             if self._hold(label_members({resource.module: {item.key: {members.option: [name]}}})):
                 held.add(name)
         if held:
-            self._held_back[f"{some(sorted(held))} in `{members.option}` of {resource.name} {item.key}"] = None
+            self._held_back[_describe(resource, item, members, held)] = None
         return held
 
     def _hold(self, labels: set[str]) -> bool:
@@ -124,6 +140,8 @@ class Memory:
         option = members.option
         named = members.read_names(item.values)
         unlisted = members.read_names(current) - named
+        if kind in self._replaced:
+            return unlisted
         self.listed.setdefault(kind, {}).setdefault(item.key, {})[option] = sorted(named)
         dropped = unlisted & self._list_earlier_members(kind, item, members)
         self.applied.setdefault(kind, {}).setdefault(item.key, {})[option] = sorted(named | dropped)
@@ -140,6 +158,8 @@ class Memory:
 
     def _list_earlier_members(self, kind: str, item: Wanted, members: MemberList) -> set[str]:
         recorded = self._own.members.get(kind, {})
+        if kind in self._replaced:
+            return set()
         if item.key in recorded:
             return set(recorded[item.key].get(members.option, ()))
         if item.key not in self._own.without_members.get(kind, ()) or members.option not in item.values:
@@ -149,3 +169,7 @@ class Memory:
         for member_kind in members.kinds:
             own.update(self._own.declared.get(member_kind, ()), self._own.former.get(member_kind, ()))
         return own
+
+
+def _describe(resource: Resource, item: Wanted, members: MemberList, names: set[str]) -> str:
+    return f"{some(sorted(names))} in `{members.option}` of {resource.name} {item.key}"

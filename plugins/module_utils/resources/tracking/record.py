@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import re
 import zlib
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
@@ -18,12 +18,15 @@ from typing import Any
 from ...core.errors import InputError, ProxmoxError
 from ...node.files import write
 from ...node.machine import MARKS, Machine
+from .edits import Digests, Edit
+from .grants import Grant, Holder, Packed, pack, unpack
 from .revisions import Revision
 
 # pmxcfs allows 1 MiB for a file
-MOST_BYTES = 512 * 1024
+MOST_BYTES = 960 * 1024
+FORMAT = 2
 MOST_INVENTORIES = 16
-_MOST_SOURCES = 32
+_MOST_SOURCES = 128
 # By kind, the identity of each object with its mark
 Objects = dict[str, dict[str, str]]
 # By kind, identity and option, the members of a list
@@ -72,10 +75,27 @@ def label_members(members: Members) -> set[str]:
     return labels
 
 
-def _parse_revision(data: Mapping[str, Any]) -> Revision:
-    added = None if data.get("added") is None else tuple(map(str, data["added"]))
-    texts = (str(data["person"]), str(data["place"]))
-    return Revision(str(data["commit"]), int(data["time"]), *texts, bool(data["uncommitted"]), added)
+def name_member(identity: str, option: str, name: str) -> str:
+    return f"{identity} {option} {name}"
+
+
+def label_grants(grants: Iterable[Grant]) -> set[str]:
+    """A whole object has the label that C(label_objects) gives it."""
+    return {mark(f"{grant.kind} {grant.identity} {grant.part}") for grant in grants}
+
+
+def _migrate(data: dict[str, Any]) -> dict[str, Any]:
+    """Return the content of a file in today's format. Format 1 has no number, and grants nothing that a run may take back."""
+    if data.get("format", 1) > FORMAT:
+        raise ProxmoxError("a later release of the collection has written the record")
+    if "format" in data:
+        return data
+    migrated = {"members": {}, "without_members": {}, "holders": [], "disabled": {}, "digests": {}, "edits": [], **data}
+    if "members" not in data:
+        migrated["without_members"] = {kind: sorted(data["declared"].get(kind, ())) for kind in _WITH_MEMBERS}
+    migrated["members"] = {kind: items for kind, items in migrated["members"].items() if kind not in _SET_AS_WHOLE}
+    migrated["revisions"] = [{"added": None, **revision} for revision in data.get("revisions", ())]
+    return migrated
 
 
 def _pairs(objects: Objects) -> set[tuple[str, str]]:
@@ -88,6 +108,8 @@ class Record:
 
     C(without_members): by kind, the objects that release 0.5.0 has recorded, until a run records their members.
     C(revisions): the commits that were applied, except those that a later one contains and that have added nothing.
+    C(holders), C(disabled): what was granted, and the users that a run has disabled (withdrawal.py).
+    C(digests), C(edits): see edits.py.
     """
 
     name: str = ""
@@ -97,30 +119,32 @@ class Record:
     members: Members = field(default_factory=dict)
     without_members: dict[str, list[str]] = field(default_factory=dict)
     revisions: list[Revision] = field(default_factory=list)
+    holders: list[Holder] = field(default_factory=list)
+    disabled: Packed = field(default_factory=dict)
+    digests: Digests = field(default_factory=dict)
+    edits: list[Edit] = field(default_factory=list)
 
     @classmethod
     def parse(cls, text: str) -> Record:
         """Raise C(ValueError) for a damaged one."""
         try:
-            data = json.loads(text)
+            data = _migrate(json.loads(text))
             record = cls(str(data["name"]), list(data["sources"]))
-            for own, stored in ((record.declared, data["declared"]), (record.former, data["former"])):
-                own.update({kind: {**marks} for kind, marks in stored.items()})
+            for own, part in ((record.declared, "declared"), (record.former, "former"), (record.digests, "digests")):
+                own.update({kind: {**marks} for kind, marks in data[part].items()})
             record._parse_members(data)
-            record.revisions = list(map(_parse_revision, data.get("revisions", ())))
+            record.revisions = list(map(Revision.parse, data["revisions"]))
+            record.holders = list(map(Holder.parse, data["holders"]))
+            record.disabled = pack(unpack(data["disabled"]))
+            record.edits = list(map(Edit.parse, data["edits"]))
         except (AttributeError, KeyError, TypeError, OverflowError, RecursionError):
             raise ValueError("unexpected content") from None
         return record
 
     def _parse_members(self, data: Mapping[str, Any]) -> None:
-        if "members" not in data:
-            self.without_members = {kind: sorted(self.declared.get(kind, ())) for kind in _WITH_MEMBERS}
-            return
-        for kind, identities in data.get("without_members", {}).items():
+        for kind, identities in data["without_members"].items():
             self.without_members[kind] = list(map(str, identities))
         for kind, items in data["members"].items():
-            if kind in _SET_AS_WHOLE:
-                continue
             self.members[kind] = {}
             for identity, options in items.items():
                 self.members[kind][identity] = {option: list(map(str, names)) for option, names in options.items()}
@@ -140,8 +164,18 @@ class Record:
             declared[kind] = {name: items[name] for name in items.keys() & self.declared.get(kind, {}).keys()}
         return label_members(declared)
 
+    def list_declared(self) -> Objects:
+        """Return the declared objects, and their members under the identities that C(name_member) gives them."""
+        found = deepcopy(self.declared)
+        for kind, items in self.members.items():
+            for identity in items.keys() & found.get(kind, {}).keys():
+                for option, names in items[identity].items():
+                    found[kind].update({name_member(identity, option, name): "" for name in names})
+        return found
+
     def label_all(self) -> set[str]:
-        return label_objects(self.declared) | self.label_members()
+        granted = unpack(Holder.join(self.holders).granted)
+        return label_objects(self.declared) | self.label_members() | label_grants(granted)
 
     def drop_unknown_members(self) -> None:
         """Forget the members of objects that are neither declared nor tracked."""
@@ -151,7 +185,7 @@ class Record:
             self.without_members[kind] = sorted(known.intersection(self.without_members.get(kind, ())))
 
     def text(self) -> str:
-        data = asdict(self)
+        data = {**asdict(self), "format": FORMAT}
         for part in ("declared", "former", "members", "without_members"):
             data[part] = {kind: marks for kind, marks in data[part].items() if marks}
         return json.dumps(data, separators=(",", ":"), sort_keys=True) + "\n"
@@ -207,29 +241,29 @@ class Shelf:
                     f"{file} is damaged, so the plan cannot name what its inventory once declared. A real run replaces it."
                 )
 
-    def select(self, name: str, source: str, declared: Objects) -> None:
-        """Find the record of this inventory, and bring it up to date in memory."""
+    def select(self, name: str, sources: Sequence[str], declared: Objects) -> None:
+        """Find the record of this inventory, and bring it up to date in memory. C(sources): digests of its place."""
         is_emptied = not (self.others or self._damaged) and self._directory.is_dir()
         if is_emptied and any(declared.values()):
             self._warn(
                 f"The record in {self._directory} is lost, so the plan cannot name what the inventory once declared."
             )
-        self._file = self._match(name, source, declared)
+        self._file = self._match(name, sources, declared)
         if self._file:
             self.own = self.others.pop(self._file)
             self.stored = deepcopy(self.own)
         self.own.name = name
-        if source not in self.own.sources and not name:
-            self.own.sources = [*self.own.sources, source][-_MOST_SOURCES:]
+        if not name:
+            self.own.sources = list(dict.fromkeys([*self.own.sources, *sources]))[-_MOST_SOURCES:]
         self.own.declare(declared)
 
-    def _match(self, name: str, source: str, declared: Objects) -> Path | None:
+    def _match(self, name: str, sources: Sequence[str], declared: Objects) -> Path | None:
         """Paths differ between people, so an inventory without a name is also recognized by what it declares."""
         for file, record in self.others.items():
             if name and record.name == name:
                 return file
         unnamed = {file: record for file, record in self.others.items() if not record.name}
-        seen_here = {file: record for file, record in unnamed.items() if source in record.sources}
+        seen_here = {file: record for file, record in unnamed.items() if set(sources) & set(record.sources)}
         if name:
             return self._match_before_naming(name, seen_here, declared)
         if seen_here:
@@ -255,7 +289,7 @@ class Shelf:
         return bool(self._damaged) or self._has_changed()
 
     def _has_changed(self) -> bool:
-        has_content = _pairs(self.own.declared) or self.own.members
+        has_content = _pairs(self.own.declared) or self.own.members or self.own.holders or self.own.digests
         return self.own.text() != self.stored.text() and bool(self._file or has_content)
 
     def save(self) -> None:
@@ -265,6 +299,10 @@ class Shelf:
         if not self._has_changed():
             return
         text = self.own.text()
+        if len(text) > MOST_BYTES:
+            # a checkout that is behind then makes no change at all
+            self.own.digests, self.own.edits = {}, []
+            text = self.own.text()
         if len(text) > MOST_BYTES:
             text = self._without_former()
         file = self._file or self._free_file()

@@ -6,8 +6,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
+from typing import Any
 
 DIGITS = 10
 # As Git abbreviates a commit
@@ -31,6 +32,12 @@ class Revision:
     place: str
     uncommitted: bool = False
     added: tuple[str, ...] | None = ()
+
+    @classmethod
+    def parse(cls, data: Mapping[str, Any]) -> Revision:
+        added = None if data["added"] is None else tuple(map(str, data["added"]))
+        texts = (str(data["person"]), str(data["place"]))
+        return cls(str(data["commit"]), int(data["time"]), *texts, bool(data["uncommitted"]), added)
 
     @property
     def has_added(self) -> bool:

@@ -2,50 +2,32 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keeps the record of an inventory up to date, or compares it with what exists. A failure is only a warning."""
+"""Keeps the record of an inventory up to date, or compares it with what exists. A failure to do so is only a warning."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any
 
 from ...core.errors import ConnectionLost, ProxmoxError
+from ...core.findings import Finding, one_line
+from ...core.grouping import some
 from ..batch import Connections
 from . import existing
+from .edits import VARIABLE, Edits
+from .grants import GRANTING, GUEST_FIREWALL, Grant
+from .in_force import describe_removal
 from .lineage import Lineage, describe_absence
 from .memory import Memory
-from .record import SERVER, Members, Objects, Record, Shelf, find_directory, label_members, label_objects, mark
-from .revisions import Checkout
+from .record import SERVER, Members, Record, Shelf, find_directory, label_members, label_objects, mark
+from .request import Request
+from .revisions import Checkout, Revision
+from .withdrawal import Withdrawal
 
 OPTION = {"type": "list", "elements": "dict", "default": []}
 CLUSTER = "cluster"
-
-
-@dataclass
-class Request:
-    """C(scope): V(cluster), V(server), or V(node-) and its name. C(name), C(source): of the inventory.
-
-    C(kinds) may be read on this host. For those in C(counted), the objects of others are wanted, too.
-    C(accounted): by kind, what the inventory removes or derives from other variables. C(untracked): each as C(KIND IDENTITY).
-    C(checkout): the fields of a C(Checkout). C(members): those of an earlier C(Outcome), which had to wait for the approval.
-    C(excluded): the tags and pools of the guests that are not reported.
-    """
-
-    scope: str
-    name: str
-    source: str
-    declared: Objects
-    kinds: Sequence[str] = ()
-    counted: Sequence[str] = ()
-    accounted: Mapping[str, Sequence[str]] = field(default_factory=dict)
-    untracked: Sequence[str] = ()
-    checkout: Mapping[str, Any] = field(default_factory=dict)
-    members: Members = field(default_factory=dict)
-    excluded: Mapping[str, Sequence[str]] = field(default_factory=dict)
-    write: bool = False
-    # The run may still be refused, so only tell whether there is anything to write
-    unapproved: bool = False
 
 
 @dataclass
@@ -55,6 +37,7 @@ class Outcome:
     C(unrecorded): the scopes that wait for the approval. C(unrecorded_members): those of the cluster that wait with them.
     C(merged): the missing commits whose additions the checkout has.
     C(unproven): for each record that has no evidence of its own, the missing C(commits) and its C(sentences) about them.
+    C(refusals): why a run must make no change.
     """
 
     undeclared: list[dict[str, Any]] = field(default_factory=list)
@@ -63,10 +46,11 @@ class Outcome:
     unrecorded_members: Members = field(default_factory=dict)
     merged: list[str] = field(default_factory=list)
     unproven: list[dict[str, list[str]]] = field(default_factory=list)
+    refusals: list[str] = field(default_factory=list)
 
 
 def track(connections: Connections, requests: Sequence[Mapping[str, Any]], *, may_write: bool) -> Outcome:
-    found = Outcome()
+    found = Outcome(refusals=list(map(str, connections.list_refusals())))
     for options in requests:
         request = Request(**options)
         try:
@@ -87,6 +71,10 @@ def track(connections: Connections, requests: Sequence[Mapping[str, Any]], *, ma
                 found.unproven += tracker.list_unproven()
                 for text in tracker.describe_missing():
                     connections.module.warn(text)
+            for text in tracker.describe_leftovers():
+                connections.module.warn(text)
+            if found.refusals or tracker.find_undone():
+                continue
             if may_write and not request.unapproved:
                 tracker.updated().save()
             elif may_write and tracker.updated().outdated:
@@ -98,21 +86,37 @@ def track(connections: Connections, requests: Sequence[Mapping[str, Any]], *, ma
 
 
 def recall(connections: Connections, requests: Sequence[Mapping[str, Any]]) -> None:
-    """Give the modules of this call the record of the cluster, or else that of the backup server. C(track) reports faults."""
-    by_scope = {options["scope"]: options for options in requests}
-    options = by_scope.get(CLUSTER) or by_scope.get(SERVER)
-    if options is None:
-        return
-    request = Request(**options)
-    try:
-        directory = find_directory(request.scope)
-        if directory is None:
-            return
-        tracker = _Tracker(connections, request, Shelf(directory, lambda _text: None))
-    except (ProxmoxError, OSError):
-        connections.memory = Memory(Record())
-        return
-    connections.memory = tracker.make_memory()
+    """Give the modules of this call what the records know. C(track) reports faults.
+
+    The lists of members are those of the cluster, or else of the backup server.
+    """
+    memories = {}
+    for options in requests:
+        request = Request(**options)
+        try:
+            directory = find_directory(request.scope)
+            if directory is None:
+                continue
+            tracker = _Tracker(connections, request, Shelf(directory, lambda _text: None))
+        except (ProxmoxError, OSError):
+            memories[request.scope] = Memory(Record())
+            continue
+        memories[request.scope] = tracker.make_memory()
+        connections.withdrawals[request.scope] = tracker.withdrawal
+        undone = tracker.find_undone()
+        if undone and request.repairs:
+            connections.outdated |= undone.keys
+        elif undone:
+            connections.undone.append(undone.finding)
+    connections.memory = memories.get(CLUSTER) or memories.get(SERVER)
+
+
+@dataclass(frozen=True)
+class _Undone:
+    """C(keys): each as C(KIND IDENTITY)."""
+
+    finding: Finding
+    keys: set[str]
 
 
 class _Tracker:
@@ -120,14 +124,62 @@ class _Tracker:
         self._connections = connections
         self._request = request
         self._shelf = shelf
-        self._shelf.select(request.name, request.source, request.declared)
+        self._shelf.select(request.name, [request.source, *request.proofs], request.declared)
         self._former = self._shelf.own.former
-        self._lineage = Lineage(Checkout(**request.checkout), shelf.stored.revisions)
+        checkout, stored = Checkout(**request.checkout), shelf.stored
+        self._lineage = Lineage(checkout, stored.revisions)
+        self._edits = Edits(checkout, request.digests, stored.digests, stored.edits, stored.declared)
+        # the one that the modules of this call have used
+        self.withdrawal: Withdrawal = connections.withdrawals.get(request.scope) or Withdrawal(
+            request, shelf, self._lineage, connections.module.warn
+        )
         self._lacking = shelf.stored.list_lacking(request.declared)
         for label in request.untracked:
             kind, _space, identity = label.partition(" ")
             self._former.get(kind, {}).pop(identity, None)
             self._lacking.get(kind, {}).pop(identity, None)
+
+    def find_undone(self) -> _Undone | None:
+        """Return why this checkout must make no change, if it would undo a missing commit or nobody can tell."""
+        pairs = [*self._edits.list_undone(), *self._list_swept()]
+        revisions = [revision for revision, _keys in pairs]
+        keys = {key for _revision, undone in pairs for key in undone}
+        if keys:
+            names = some(sorted(one_line(key.removeprefix(f"{VARIABLE} ")) for key in keys))
+            effect = f"A run would undo what that has done to {names}"
+        elif not self._shelf.stored.digests:
+            revisions = self._lineage.list_ahead(self._label_lacking())
+            effect = "The record does not tell whether a run would undo that"
+        if not revisions:
+            return None
+        *sentences, remedy = describe_absence(revisions)
+        return _Undone(Finding("", " ".join([*sentences, effect]), remedy), keys)
+
+    def _list_swept(self) -> Iterator[tuple[Revision, list[str]]]:
+        for kind in self._request.sweeping:
+            for identity, name in self._lacking.get(kind, {}).items():
+                for revision in self._lineage.list_protecting(label_objects({kind: {identity: name}})):
+                    yield revision, [f"{kind} {identity}"]
+
+    def describe_leftovers(self) -> Iterator[str]:
+        """Name the grants that the inventory has dropped, and that no run takes back."""
+        if self.describe_missing():
+            return
+        for kind, objects in self._existing:
+            if kind not in GRANTING or kind == GUEST_FIREWALL:
+                continue
+            leftovers = {Grant(kind, one.identity): one.head for one in objects if self._is_leftover(kind, one)}
+            if leftovers:
+                names = some(list(map(str, sorted(leftovers))))
+                remedy = describe_removal(existing.find_resource(kind), leftovers)
+                yield f"No longer in the inventory, but left in force, because it may have been handed over: {names}.\n{remedy}"
+
+    def _is_leftover(self, kind: str, one: existing.Existing) -> bool:
+        is_settled = one.identity in self._request.accounted.get(kind, ()) or self._is_shared(kind, one)
+        return self._is_former(kind, one) and not (is_settled or self.withdrawal.is_granted(kind, one.identity))
+
+    def _is_shared(self, kind: str, one: existing.Existing) -> bool:
+        return any(one.identity in other.declared.get(kind, ()) for other in self._shelf.others.values())
 
     def describe_missing(self) -> list[str]:
         return describe_absence(self._lineage.list_ahead(self._label_lacking()))
@@ -142,7 +194,8 @@ class _Tracker:
         return [{"commits": [revision.commit for revision in ahead], "sentences": describe_absence(ahead)}]
 
     def _label_lacking(self) -> set[str]:
-        return label_objects(self._lacking) | self._label_unlisted_members(self._shelf.stored)
+        members = self._label_unlisted_members(self._shelf.stored)
+        return label_objects(self._lacking) | members | self.withdrawal.list_lacking()
 
     def _label_unlisted_members(self, record: Record) -> set[str]:
         memory = self._connections.memory
@@ -150,7 +203,9 @@ class _Tracker:
         return record.label_members() - label_members(listed)
 
     def make_memory(self) -> Memory:
-        return Memory(self._shelf.stored, self._shelf.others.values(), self._lacking, self._lineage)
+        own, others, replaced = self._shelf.stored, self._shelf.others.values(), self._request.replaced
+        is_guessed = self.withdrawal.is_guessed and not self._request.repairs
+        return Memory(own, others, self._lacking, self._lineage, replaced=replaced, is_guessed=is_guessed)
 
     @property
     def applied_members(self) -> Members:
@@ -161,15 +216,18 @@ class _Tracker:
 
     def updated(self) -> Shelf:
         """Forget what is gone, so that a later object with its name belongs to whoever creates it."""
-        for kind, objects in self._existing():
+        for kind, objects in self._existing:
             former = self._former[kind]
-            for identity in former.keys() - {one.identity for one in objects}:
+            for identity in former.keys() - {one.identity for one in objects if not one.disabled}:
                 del former[identity]
         own, stored = self._shelf.own, self._shelf.stored
         lacking = self._restore_lacking()
         own.add_members(self.applied_members)
         own.drop_unknown_members()
-        lacking |= self._label_unlisted_members(own)
+        self.withdrawal.update_record(own)
+        if self._request.checkout.get("commit"):
+            own.digests, own.edits = self._edits.update(own.list_declared())
+        lacking |= self._label_unlisted_members(own) | self.withdrawal.list_lacking()
         recorded = own.label_all()
         own.revisions = self._lineage.update(recorded=recorded, added=recorded - stored.label_all(), lacking=lacking)
         return self._shelf
@@ -187,15 +245,14 @@ class _Tracker:
 
     def undeclared(self) -> Iterator[dict[str, Any]]:
         is_behind = bool(self.describe_missing())
-        for kind, objects in self._existing():
+        for kind, objects in self._existing:
             known = {*self._request.declared[kind], *self._request.accounted.get(kind, ())}
             for one in objects:
-                if one.identity in known:
+                if one.identity in known or self.withdrawal.is_ending(kind, one.identity):
                     continue
                 known.add(one.identity)
                 is_former = self._is_former(kind, one)
                 if is_former or (kind in self._request.counted and not one.standard):
-                    shared = any(one.identity in other.declared.get(kind, ()) for other in self._shelf.others.values())
                     yield {
                         "kind": kind,
                         "id": one.identity,
@@ -203,17 +260,21 @@ class _Tracker:
                         "keys": one.head,
                         "former": is_former and not is_behind,
                         "newer": is_former and is_behind,
-                        "shared": shared,
+                        "shared": self._is_shared(kind, one),
                     }
 
     def _is_former(self, kind: str, one: existing.Existing) -> bool:
         """Another guest with the same VMID is not."""
-        if one.identity not in self._former[kind]:
+        if one.identity not in self._former[kind] or one.disabled:
             return False
         # a guest on a node that is off has no name
         return not one.name or self._former[kind][one.identity] in ("", mark(one.name))
 
-    def _existing(self) -> Iterator[tuple[str, list[existing.Existing]]]:
+    @cached_property
+    def _existing(self) -> list[tuple[str, list[existing.Existing]]]:
+        return list(self._read_existing())
+
+    def _read_existing(self) -> Iterator[tuple[str, list[existing.Existing]]]:
         """Yield the kinds that matter and can be read. Without former objects, a real run makes no API call."""
         excluded = self._request.excluded
         for kind in self._request.kinds:

@@ -19,6 +19,7 @@ from .health_rack import DAY, bond, refused
 HA = "/cluster/ha/status/current"
 BOND = "/proc/net/bonding/bond0"
 FAILED = {"verification": {"state": "failed"}}
+LEFTOVER = {"kind": "acl", "id": "/vms/100 eva@pve PVEAdmin", "former": True, "shared": False}
 FAILING = {"smart_status": {"passed": False}}
 GUEST = {"type": "service", "sid": "ct:100", "node": "pve1", "state": "started"}
 DISARMED = {HA: [{"type": "fencing", "armed-state": "disarmed"}]}
@@ -285,6 +286,10 @@ FAULTS = {
     "job-hangs/pbs1/sync/offsite": ("seems to hang", server_job_answers.stall_sync),
     "job-overdue/pbs1/prune/old": ("has not started", server_job_answers.skip_prune),
     "support/proxmox-ve-8": ("support ended", OLD_RELEASE),
+    "granted/acl/vms/100/eva@pve/PVEAdmin": (
+        "still in force: acl /vms/100 eva@pve PVEAdmin",
+        sets("undeclared", [LEFTOVER]),
+    ),
     "memory": ("not have enough memory", sets("files", LARGE)),
 }
 # The watch of 0.3.0 reports these as unread

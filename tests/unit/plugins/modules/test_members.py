@@ -103,13 +103,13 @@ def test_guest_moves_to_the_only_pool_that_lists_it(shared):
 
 
 def test_move_out_of_an_unlisted_pool_is_marked(shared):
-    inventory = {"pve_access_pools": [{"poolid": "test", "vms": [200], "allow_move": True}]}
+    inventory = prod(pve_access_pools=[{"poolid": "test", "vms": [200], "allow_move": True}])
     assert f"! create pool test guest 200 {LOSSES}" in shared.plan(inventory)
     assert shared.site(inventory) == ["create pool test: vms +200"]
 
 
 def test_removal_of_a_pool_names_its_guests(shared):
-    inventory = {"pve_access_pools": [{"poolid": "prod", "state": "absent"}]}
+    inventory = prod(pve_access_pools=[{"poolid": "prod", "state": "absent"}], pve_backup_jobs=[])
     assert f"guest 120, guest 130, guest 200 {LOSSES.replace('loses', 'lose')}" in shared.plan(inventory)
     assert shared.site(inventory) == ["delete pool prod: vms -120 -130 -200"]
 
@@ -270,7 +270,7 @@ def list_effects(team, resource, item):
 def test_group_that_was_granted_by_hand_is_drift(team, groups, removal):
     team.site(eva(groups=groups))
     team.call("PUT", "/access/users/eva@pve", groups="admins,operators")
-    assert team.site(eva()) == []
+    assert team.site({**eva(), "pve_untracked": ["user eva@pve"]}) == []
     page = team.plan(eva(groups=groups))
     assert (page.count("! user eva@pve"), page.count("loses the permissions of admins")) == (1, 1)
     assert team.site(eva(groups=groups)) == [f"update user eva@pve: {removal}"]

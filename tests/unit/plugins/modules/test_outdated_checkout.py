@@ -52,7 +52,8 @@ def test_new_objects_of_a_colleague_stay(team, ana, ben, diverged):
         assert "141 in `vms` of pool prod" in team.held_back(inventory(ben, 120))
         assert BEHIND in team.warned
     page = team.plan(inventory(ben, 120))
-    assert [one["kind"] for one in team.lines] == ["problem"]
+    # the user, too, if the checkout may have had it
+    assert [one["kind"] for one in team.lines] == ["problem"] * (1 + diverged)
     assert f"has applied commit {commit}," in page
     assert "Not in this checkout, but on pve1: user u141@pve vm 141 (g141)" in page
     assert (OFFER in page, "pve_guest_remove" in page) == (False, False)
@@ -82,8 +83,8 @@ def test_member_alone_keeps_a_newer_checkout_behind(team, ana, ben):
 def test_checkout_from_before_a_removal_is_behind(team, ana, ben):
     ana.commit()
     team.site(inventory(ana, 120, pve_access_users=[{"userid": "u120@pve", "state": "absent"}]))
-    assert f"create user u120@pve {BEHIND}" in team.plan(inventory(ben, 120))
-    team.site(inventory(ben, 120))
+    assert f"x {BEHIND}" in team.plan(inventory(ben, 120))
+    assert "undo what that has done to user u120@pve" in team.held_back(inventory(ben, 120))
     assert BEHIND in team.plan(inventory(ben, 120))
 
 
@@ -131,7 +132,8 @@ def as_written_by_0_6_0(file):
     data = json.loads(file.read_text())
     data["revisions"] = [{key: one[key] for key in one if key != "added"} for one in data["revisions"][-1:]]
     data["members"]["user"] = {"bob@pve": {"groups": ["admins"]}}
-    file.write_text(json.dumps(data))
+    later = ("format", "holders", "disabled", "digests", "edits")
+    file.write_text(json.dumps({key: data[key] for key in data if key not in later}))
 
 
 @pytest.mark.parametrize("state", ["merged", "replaced", "overridden"])
@@ -145,10 +147,12 @@ def test_administrator_is_removed_after_a_squash(team, ana, ben, state, has_old_
     team.site(users(ana, ["admins"]))
     ana.commit()
     team.site(users(ana, ["admins"], "carol"))
+    ben.commit()
+    consent = {}
     if has_old_record:
         as_written_by_0_6_0(team.record)
-    ben.commit()
-    assert team.site(users(ben, [], "carol")) == ["update user bob@pve: groups -admins"]
+        consent = {"pve_superseded_commits": re.search(r"commits=(\w+)", team.held_back(users(ben, [], "carol")))[1]}
+    assert team.site({**users(ben, [], "carol"), **consent}) == ["update user bob@pve: groups -admins"]
     assert BEHIND not in team.plan(users(ben, [], "carol"))
 
 
@@ -187,10 +191,11 @@ def test_command_of_the_message_ends_the_state(team, ana, ben, has_old_record, i
         as_written_by_0_6_0(team.record)
     message = team.held_back(inventory(ben, 120))
     team.plan(inventory(ben, 120))
-    assert [one["change"] for one in team.lines] == [message]
-    variable, commits = re.search(r"ansible-playbook \S+ -e (\w+)=(\S+)$", message).groups()
+    assert set(message.removesuffix(". Nothing was changed.").splitlines()) <= {one["change"] for one in team.lines}
+    variable, commits = re.search(r"ansible-playbook \S+ -e (\w+)=(\w+)", message).groups()
     team.held_back(inventory(ben, 120, **{variable: "0123456789"}))
-    assert team.site(inventory(ben, 120, **{variable: commits})) == ["update pool prod: vms -141"]
+    withdrawn = [] if has_old_record else ["update user u141@pve: enable true -> false"]
+    assert team.site(inventory(ben, 120, **{variable: commits})) == [*withdrawn, "update pool prod: vms -141"]
     page = team.plan(inventory(ben, 120))
     assert (BEHIND in page, OFFER in page, team.lines) == (False, True, [])
 
@@ -224,7 +229,7 @@ def test_long_history_keeps_the_open_branch_of_a_colleague(team, ana, ben):
     team.site(users(ana, "first", "carol"))
     for count in range(1, 36):
         ben.commit()
-        team.site(users(ben, "first", *range(count)))
+        assert team.attempt(users(ben, "first", *range(count)))["done"] == [f"create user {count - 1}@pve"]
     assert len(json.loads(team.record.with_name("2.json").read_text())["revisions"]) == 32
     result = team.attempt({**users(ben, *range(1, 35)), "pve_access_state": "overridden"})
     assert sorted(result["done"]) == ["delete user 0@pve", "delete user first@pve", "delete user u120@pve"]

@@ -85,7 +85,8 @@ def test_deleted_variable_is_named_with_lines_that_end_the_notes(name, tmp_path,
     assert site.former(**{variable: items}) == []
     lines = notes(run_with(), {"pve1": site.plan()})
     absent = yaml.safe_load("\n".join(line for line in lines if "state: absent" in line))
-    assert len(absent) == len(items)
+    # a disabled user has no access left
+    assert len(absent) == len([one for one in items if one.get("enable", True) or "userid" not in one])
     assert site.former(**{variable: absent}) == []
     untracked = [yaml.safe_load(line.partition(": ")[2])[0] for line in lines if "pve_untracked" in line]
     site.run(pve_untracked=untracked)

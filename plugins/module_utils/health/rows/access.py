@@ -1,0 +1,38 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Access that outlasts its line in the inventory."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ..check import Consumer, Context, Fault, Faults, Rows
+
+ROWS = Rows()
+
+
+@dataclass(frozen=True)
+class Leftover:
+    """A user, token, permission or firewall rule that the inventory has dropped. C(kind): the name of its module."""
+
+    kind: str
+    identity: str
+
+
+@ROWS.add(
+    "granted/{kind}/{identity}",
+    Leftover,
+    title="A user, token, permission or firewall rule is in force, although the inventory no longer declares it",
+    advice="Run site.yml, which withdraws it or prints the lines that remove it or hand it over",
+    left_out={
+        Consumer.WATCH: "The monitor does not know the inventory",
+        Consumer.REPORT: "The report lists all objects that the inventory no longer declares",
+    },
+)
+def granted(reading: Leftover, _context: Context) -> Faults:
+    # an ID has no blanks, and its slashes separate its parts
+    identity = "/".join(reading.identity.replace("/", " ").split())
+    names = {"kind": reading.kind, "identity": identity}
+    yield Fault("No longer in the inventory, but still in force:", names, item=f"{reading.kind} {reading.identity}")
