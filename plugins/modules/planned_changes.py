@@ -336,9 +336,12 @@ def _track(module: _Module, connections: batch.Connections, planned: list[dict[s
     from ..module_utils.resources.tracking import run as tracking
 
     differs = any(line["id"] == "resources.cluster" for line in planned if line["kind"] != "unknown")
+    waiting = [tracking.CLUSTER] if differs else []
     if connections.memory and connections.memory.has_held_back:
-        differs = True
-    return vars(tracking.track(connections, module.params["tracking"], may_write=not (module.check_mode or differs)))
+        waiting = [tracking.CLUSTER, tracking.SERVER]
+    return vars(
+        tracking.track(connections, module.params["tracking"], may_write=not module.check_mode, waiting=waiting)
+    )
 
 
 def _work(entry: object) -> Line:

@@ -36,7 +36,7 @@ from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
 from ..validation.declared import index_interfaces
 from . import approval, hook_lines, pending, postponement, releases
-from .lines import Kind, Line, complete, line, remark
+from .lines import FORMAT, Kind, Line, complete, line, remark
 from .schedule import PLAN, Schedule
 
 _CREATING = ("create", "recreate", "rebuild")
@@ -479,7 +479,8 @@ def _warnings(run: Run) -> list[str]:
 @PHASE.step("ansible.builtin.copy", reads=True, run_by="playbooks/plan.yml")
 def file(host: Host) -> Work:
     if path := host.values.get("pve_plan_file"):
-        content = json.dumps(host.result(PLAN)["lines"], indent=4, sort_keys=True) + "\n"
+        stored = [FORMAT.stamp(one) for one in host.result(PLAN)["lines"]]
+        content = json.dumps(stored, indent=4, sort_keys=True) + "\n"
         # Ansible would take the directory of the playbook
         yield Call({"content": content, "dest": os.path.realpath(os.path.expanduser(path)), "mode": "0644"})
 

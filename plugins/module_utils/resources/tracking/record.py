@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ...core.errors import InputError, ProxmoxError
+from ...core.formats import Format
 from ...node.files import write
 from ...node.machine import MARKS, Machine
 from .edits import Digests, Edit
@@ -24,7 +25,6 @@ from .revisions import Revision
 
 # pmxcfs allows 1 MiB for a file
 MOST_BYTES = 960 * 1024
-FORMAT = 2
 MOST_INVENTORIES = 16
 _MOST_SOURCES = 128
 # By kind, the identity of each object with its mark
@@ -84,18 +84,17 @@ def label_grants(grants: Iterable[Grant]) -> set[str]:
     return {mark(f"{grant.kind} {grant.identity} {grant.part}") for grant in grants}
 
 
-def _migrate(data: dict[str, Any]) -> dict[str, Any]:
-    """Return the content of a file in today's format. Format 1 has no number, and grants nothing that a run may take back."""
-    if data.get("format", 1) > FORMAT:
-        raise ProxmoxError("a later release of the collection has written the record")
-    if "format" in data:
-        return data
+def _add_grants(data: dict[str, Any]) -> dict[str, Any]:
+    """Format 1 grants nothing that a run may take back. Its first files also lack the members and the revisions."""
     migrated = {"members": {}, "without_members": {}, "holders": [], "disabled": {}, "digests": {}, "edits": [], **data}
     if "members" not in data:
         migrated["without_members"] = {kind: sorted(data["declared"].get(kind, ())) for kind in _WITH_MEMBERS}
     migrated["members"] = {kind: items for kind, items in migrated["members"].items() if kind not in _SET_AS_WHOLE}
     migrated["revisions"] = [{"added": None, **revision} for revision in data.get("revisions", ())]
     return migrated
+
+
+FORMAT = Format([_add_grants])
 
 
 def _pairs(objects: Objects) -> set[tuple[str, str]]:
@@ -125,10 +124,10 @@ class Record:
     edits: list[Edit] = field(default_factory=list)
 
     @classmethod
-    def parse(cls, text: str) -> Record:
+    def parse(cls, text: str, source: str = "The record") -> Record:
         """Raise C(ValueError) for a damaged one."""
         try:
-            data = _migrate(json.loads(text))
+            data = FORMAT.migrate(json.loads(text), source)
             record = cls(str(data["name"]), list(data["sources"]))
             for own, part in ((record.declared, "declared"), (record.former, "former"), (record.digests, "digests")):
                 own.update({kind: {**marks} for kind, marks in data[part].items()})
@@ -185,7 +184,7 @@ class Record:
             self.without_members[kind] = sorted(known.intersection(self.without_members.get(kind, ())))
 
     def text(self) -> str:
-        data = {**asdict(self), "format": FORMAT}
+        data = FORMAT.stamp(asdict(self))
         for part in ("declared", "former", "members", "without_members"):
             data[part] = {kind: marks for kind, marks in data[part].items() if marks}
         return json.dumps(data, separators=(",", ":"), sort_keys=True) + "\n"
@@ -232,7 +231,7 @@ class Shelf:
         self.others: dict[Path, Record] = {}
         for file in self._files:
             try:
-                self.others[file] = Record.parse(file.read_text(encoding="utf-8"))
+                self.others[file] = Record.parse(file.read_text(encoding="utf-8"), str(file))
             except FileNotFoundError:
                 continue
             except ValueError:

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
@@ -49,7 +49,10 @@ class Outcome:
     refusals: list[str] = field(default_factory=list)
 
 
-def track(connections: Connections, requests: Sequence[Mapping[str, Any]], *, may_write: bool) -> Outcome:
+def track(
+    connections: Connections, requests: Sequence[Mapping[str, Any]], *, may_write: bool, waiting: Collection[str] = ()
+) -> Outcome:
+    """C(waiting): the scopes whose records a later step writes."""
     found = Outcome(refusals=list(map(str, connections.list_refusals())))
     for options in requests:
         request = Request(**options)
@@ -73,7 +76,7 @@ def track(connections: Connections, requests: Sequence[Mapping[str, Any]], *, ma
                     connections.module.warn(text)
             for text in tracker.describe_leftovers():
                 connections.module.warn(text)
-            if found.refusals or tracker.find_undone():
+            if found.refusals or request.scope in waiting or tracker.find_undone():
                 continue
             if may_write and not request.unapproved:
                 tracker.updated().save()

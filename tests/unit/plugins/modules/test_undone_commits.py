@@ -9,8 +9,9 @@ import re
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.masking import HIDDEN
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import checkout
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Clone
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import checkout, tracking
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import STEP, Clone
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_withdrawal import (
     ADMIN,
     ALICE,
@@ -117,6 +118,15 @@ def test_repair_goes_on_without_the_outdated_items(office, ana, ben):
     more = {"pve_access_groups": [{"groupid": "repair"}], "__pve_builds": True}
     assert office.run_site({**FIRST, **more, **ben.variables}) == ["create group repair"]
     assert "A run would undo" in office.refusal({**FIRST, **ben.variables})
+
+
+def test_node_is_recorded_while_the_cluster_differs(office, ana):
+    host, call = office.describe({**FIRST, **EDITS["dropped"], **ana.variables, "pve_host_swappiness": 10})
+    requests = [tracking.recording(host, scope, []) for scope in (tracking.CLUSTER, tracking.NODE)]
+    stored = office.record.read_text()
+    office.run_module(planned_changes, steps=[comparison.entry_for(STEP, call)], tracking=requests)
+    assert "pve_host_swappiness" in (office.record.parents[1] / "node-pve1/1.json").read_text()
+    assert office.record.read_text() == stored
 
 
 def test_digests_stay_out_of_the_log(office, ana):

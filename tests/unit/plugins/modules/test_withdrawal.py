@@ -394,7 +394,7 @@ def test_doubt_does_not_stop_a_repair(staffed):
 
 
 def test_record_of_a_later_release_is_left_alone(staffed):
-    later = json.dumps({**json.loads(staffed.record.read_text()), "format": record.FORMAT + 1})
+    later = json.dumps({**json.loads(staffed.record.read_text()), "format": record.FORMAT.number + 1})
     staffed.record.write_text(later)
     staffed.site(access(ADMIN, users=[ALICE, BOB]))
-    assert ("a later release" in staffed.warned, staffed.record.read_text()) == (True, later)
+    assert ("newer release" in staffed.warned, staffed.record.read_text()) == (True, later)

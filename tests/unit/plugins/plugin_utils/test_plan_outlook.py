@@ -154,3 +154,10 @@ RULES = [{"type": "in", "action": "ACCEPT", "dport": str(port)} for port in rang
 def test_page_shows_the_changed_lines_of_a_list(old, new, rows):
     one = line(STEPS["resources.cluster"], "pve1", Change("update", "firewall", (), {"rules": old}, {"rules": new}))
     assert [row.strip() for row in page([one])[2:]] == rows
+
+
+def test_plan_file_has_the_number_of_its_format(tmp_path):
+    planned = {"host": "pve1", "change": "create group night"}
+    host = run(pve_plan_file=str(tmp_path / "plan.json"), __pve_plan={"lines": [planned]}).own
+    (call,) = comparison.file(host)
+    assert json.loads(call.arguments["content"]) == [{"format": 1, **planned}]
