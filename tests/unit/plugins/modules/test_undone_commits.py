@@ -125,7 +125,7 @@ def test_node_is_recorded_while_the_cluster_differs(office, ana):
     requests = [tracking.recording(host, scope, []) for scope in (tracking.CLUSTER, tracking.NODE)]
     stored = office.record.read_text()
     office.run_module(planned_changes, steps=[comparison.entry_for(STEP, call)], tracking=requests)
-    assert "pve_host_swappiness" in (office.record.parents[1] / "node-pve1/1.json").read_text()
+    assert "pve_host_swappiness" in (office.record.parents[1] / requests[1]["scope"] / "1.json").read_text()
     assert office.record.read_text() == stored
 
 
