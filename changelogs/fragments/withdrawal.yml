@@ -10,3 +10,7 @@ breaking_changes:
     checkout, or from copies outside of Git, set ``pve_inventory_name`` before your next edit.
   - Git - an old checkout cannot undo an applied commit, for example by restoring revoked access. Pull, or pass the
     ``pve_superseded_commits`` that the message prints.
+  - pve_security - a key that you delete from ``pve_security_ssh_keys`` stops working for root, even if ``authorized_keys`` has it,
+    too. Keep the controller's key in the list.
+  - pve_security - a run fails if the rest of sshd's configuration would still accept a revoked key or root's password. Remove or
+    move the line that the message names.

@@ -27,9 +27,15 @@ options:
   ssh_keys:
     description:
       - Public keys that may log in as root, as lines of C(authorized_keys).
-      - A key that this module has added and that is no longer listed is removed.
+      - A key that this module has added and that is no longer listed is removed. If another of root's key files has it,
+        it is revoked for root, unless it is a node's.
     type: list
     elements: str
+  exclusive:
+    description: Whether O(ssh_keys) is complete. With V(false), the keys of earlier runs stay.
+    type: bool
+    default: true
+    version_added: 0.8.0
   revoked_ssh_keys:
     description: Public keys that no user can log in with, in whichever file they are.
     type: list

@@ -13,6 +13,7 @@ from ..core import wording
 from ..core.changes import refuse
 from ..core.effects import Change
 from ..core.errors import ProxmoxError
+from ..core.findings import Finding
 from ..node import packages
 from ..node.configuration import Configuration
 from ..node.files import write
@@ -27,6 +28,7 @@ def converge(machine: Machine, given: Mapping[str, Any], *, check: bool, warn: C
         return {"changed": False, "state": "unchanged" if check else _confirm(machine, given)}
     wanted = Logins(machine, given)
     wanted.require_safe()
+    refuse([Finding("", text) for text in wanted.list_defeats()])
     for warning in wanted.warnings():
         warn(f"{machine.hostname}: {warning}")
     installed, others = _profile(machine, given, check=check)

@@ -20,6 +20,7 @@ CIPHERS = "ECDHE+AESGCM:ECDHE+CHACHA20"
 
 ARGUMENTS: dict[str, Any] = {
     "ssh_keys": {"type": "list", "elements": "str", "no_log": False},
+    "exclusive": {"type": "bool", "default": True},
     "revoked_ssh_keys": {"type": "list", "elements": "str", "no_log": False},
     "hardening": {"type": "bool"},
     "trusted": {"type": "list", "elements": "str", "default": []},

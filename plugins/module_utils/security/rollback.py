@@ -64,7 +64,7 @@ def arm(machine: Machine, seconds: int) -> None:
     if not is_armed(machine):
         draft = machine.path(f"{PREVIOUS}~")
         draft.mkdir(exist_ok=True)
-        for path in (ssh.CONF, ssh.KEYS, ssh.REVOKED):
+        for path in (ssh.CONF, ssh.KEYS, ssh.REVOKED, ssh.WITHDRAWN):
             write(draft / PurePosixPath(path).name, machine.read(path) or HEADER, 0o644)
         draft.rename(machine.path(PREVIOUS))
     write(machine.path(_FILES["service"]), HEADER + _SERVICE, 0o644)

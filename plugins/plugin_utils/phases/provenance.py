@@ -169,3 +169,9 @@ def describe_inputs(host: Host, names: set[str]) -> Inputs:
     if calls_lookup(names):
         inputs[LOOKUP] = sorted(list_files(host))
     return inputs
+
+
+def is_replaced(host: Host, names: set[str]) -> bool:
+    """Return whether the run has its own value for one of these variables that a file of the inventory sets."""
+    name = find_external(host, names)
+    return bool(name and describe_inputs(host, {name})[name])

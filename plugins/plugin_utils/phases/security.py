@@ -7,10 +7,11 @@
 from __future__ import annotations
 
 from ..common.ip import address
-from . import machines
+from . import machines, provenance
 from .context import Data, Host
 from .model import Call, Phase, Work
 
+SSH_KEYS = "pve_security_ssh_keys"
 _PROFILE = ("tls_minimum", "tls_ciphers")
 
 
@@ -33,6 +34,8 @@ def _peers(host: Host) -> list[str]:
 def machine(host: Host) -> Work:
     if options := dict(_wishes(host)):
         values = host.values
+        if provenance.is_replaced(host, provenance.trace(host, [SSH_KEYS])):
+            options["exclusive"] = False
         if options.get("hardening"):
             options |= values.pick(**{name: f"pve_security_{name}" for name in _PROFILE})
             options["trusted"] = sorted({*values["pve_security_trusted"], *_peers(host)})

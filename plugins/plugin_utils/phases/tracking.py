@@ -20,7 +20,7 @@ from ansible.errors import AnsibleError
 from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.core.findings import Invalid
 from ...module_utils.resources.tracking.edits import VARIABLE
-from ...module_utils.resources.tracking.grants import GRANTING, GUEST_FIREWALL, RULE_LISTS, Grant, pack
+from ...module_utils.resources.tracking.grants import GRANTING, GUEST_FIREWALL, RULE_LISTS, SSH_KEY, Grant, pack
 from ...module_utils.resources.tracking.record import SERVER
 from ...module_utils.resources.tracking.request import Request
 from ...module_utils.resources.tracking.revisions import DIGITS, Checkout
@@ -28,7 +28,7 @@ from ...module_utils.resources.tracking.run import CLUSTER
 from ..common.checkout import identify_inventory, read_checkout
 from ..common.runs import login
 from ..validation.values import SPECS
-from . import declarations, digests, exclusion, grants, provenance, selection
+from . import declarations, digests, exclusion, grants, provenance, security, selection
 from .backup_conflicts import is_recovering
 from .context import Data, Host, cached
 from .declarations import KINDS
@@ -105,7 +105,9 @@ def _request(host: Host, scope: str) -> Request:
     request = Request(place, name, _source(host), declared, untracked=untracked, checkout=vars(checkout))
     request.repairs, request.proofs = is_recovering(host), _list_proofs(host.run.own)
     _add_grants(host, request)
-    request.replaced = [kind for kind in declared if KINDS[kind].member_lists and _is_replaced(host, kind)]
+    for kind in declared:
+        if KINDS[kind].member_lists and provenance.is_replaced(host, grants.trace_inputs(host, kind)):
+            request.replaced.append(kind)
     if checkout.commit:
         _add_digests(host, request)
     return request
@@ -122,12 +124,19 @@ def _add_grants(host: Host, request: Request) -> None:
             request.accounted[kind], request.inputs[kind] = accounted, provenance.describe_inputs(host, names)
             if variable := provenance.find_external(host, names):
                 request.external[kind] = variable
+    if request.scope != CLUSTER:
+        with suppress(*_UNREADABLE):
+            granted += _add_ssh_keys(host, request)
     request.granted, request.files = pack(set(granted)), list(provenance.list_files(host))
 
 
-def _is_replaced(host: Host, kind: str) -> bool:
-    name = provenance.find_external(host, grants.trace_inputs(host, kind))
-    return bool(name and provenance.describe_inputs(host, {name})[name])
+def _add_ssh_keys(host: Host, request: Request) -> Iterator[Grant]:
+    """The record only notices a missing file. The module node_security knows which keys it has added."""
+    names = provenance.trace(host, [security.SSH_KEYS])
+    lines = host.values.get(security.SSH_KEYS, ())
+    if not provenance.find_external(host, names):
+        request.inputs[SSH_KEY] = provenance.describe_inputs(host, names)
+        yield from (Grant(SSH_KEY, line.split()[-1][-40:]) for line in lines if line.strip())
 
 
 def _add_digests(host: Host, request: Request) -> None:
@@ -194,7 +203,7 @@ def survey(host: Host, scope: str, tags: Collection[str] | None = None) -> Data:
 def survey_grants(host: Host, scope: str) -> Data:
     """Without dropped grants in the record, the host makes no API call."""
     request = _request(host, scope)
-    request.kinds = [kind for kind in request.inputs if kind not in (*request.external, GUEST_FIREWALL)]
+    request.kinds = [kind for kind in request.inputs if kind not in (*request.external, GUEST_FIREWALL, SSH_KEY)]
     return vars(request)
 
 

@@ -17,6 +17,9 @@ GUEST_FIREWALL = "guest_firewall"
 GRANTING = (*USERS, "token", "pbs_token", "acl", "pbs_acl", *RULE_LISTS, GUEST_FIREWALL)
 
 
+# Of root on a host. Its identity is its comment.
+SSH_KEY = "ssh_key"
+
 # By kind and part, the identities. Thousands of guests may have the same rules.
 Packed = dict[str, dict[str, list[str]]]
 # The variables from which a list is made, each with the marks of the files that set it. None: it is not defined.

@@ -9,6 +9,7 @@ Only what a run of this very inventory has recorded as granted is taken back. Ea
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
@@ -16,7 +17,7 @@ from ...core.changes import Present, Wanted
 from ...core.findings import Finding
 from ...core.grouping import some
 from ...core.resource import Item, Resource
-from .grants import GUEST_FIREWALL, RULE_LISTS, USERS, Grant, Holder, Inputs, pack, unpack
+from .grants import GUEST_FIREWALL, RULE_LISTS, SSH_KEY, USERS, Grant, Holder, Inputs, pack, unpack
 from .in_force import describe_removal, end_grants, find_in_force
 from .lineage import Lineage, describe_remedy
 from .record import Record, Shelf, label_grants
@@ -52,6 +53,22 @@ class Withdrawal:
         self._ending: set[Grant] = set()
         self.doubts: dict[Finding, None] = {}
         self.held_back: dict[str, None] = {}
+        self._review_ssh_keys()
+
+    def _review_ssh_keys(self) -> None:
+        """Their module takes them back by itself, but cannot tell whether a file is missing."""
+        keys = {grant for grant in self._dropped if grant.kind == SSH_KEY}
+        if not keys:
+            return
+        earlier, now = self._holder.inputs.get(SSH_KEY, {}), self._request.inputs[SSH_KEY]
+        if reason := _explain_loss(earlier, now, self._request.files):
+            handles = json.dumps(sorted(grant.handle for grant in keys), ensure_ascii=False)
+            problem = f"{_name(keys)} has left the inventory, but {reason}"
+            self._note_doubt(
+                Finding("pve_security_ssh_keys", problem, f"To go on anyway, set pve_untracked: {handles}")
+            )
+        else:
+            self._ended |= keys
 
     def _is_proven(self, holder: Holder) -> bool:
         return bool(self._request.name) or not set(holder.proofs).isdisjoint(self._request.proofs)

@@ -12,11 +12,12 @@ from collections.abc import Iterator
 from ....module_utils.core.findings import Finding, did_you_mean
 from ....module_utils.resources.all import RESOURCES
 from ....module_utils.resources.tracking.existing import kind_of
+from ....module_utils.resources.tracking.grants import SSH_KEY
 from ....module_utils.resources.tracking.revisions import FEWEST_DIGITS
 from ..inventory import Inventory
 
 _VARIABLE = "pve_untracked"
-_KINDS = sorted({kind_of(resource) for resource in RESOURCES})
+_KINDS = sorted({SSH_KEY, *map(kind_of, RESOURCES)})
 _HINT = "Write the kind and the ID as the plan prints them, such as `user alice@pve` or `vm 110`"
 
 

@@ -44,6 +44,31 @@ def test_keys_are_added_beside_those_of_the_cluster(box, monkeypatch):
     assert not rollback.is_armed(box)
 
 
+def test_dropped_key_that_the_installer_has_added_is_revoked_for_root(box, monkeypatch):
+    box.put("/root/.ssh/id_rsa.pub", key(9))
+    box.put("/root/.ssh/authorized_keys", "\n".join(map(key, (1, 4, 9))))
+    box.converge(monkeypatch, NodeSecurity, ssh_keys=list(map(key, (1, 2, 3, 9))))
+    box.converge(monkeypatch, NodeSecurity, ssh_keys=[key(3)], revoked_ssh_keys=[key(5)])
+    assert ssh.lines(box, ssh.WITHDRAWN) == [key(5).removesuffix(" admin5"), key(1).replace("admin1", "withdrawn")]
+    assert ssh.lines(box, ssh.CONF)[-1] == f"RevokedKeys {ssh.WITHDRAWN}"
+    box.converge(monkeypatch, NodeSecurity, ssh_keys=[key(1)], revoked_ssh_keys=[])
+    assert (ssh.lines(box, ssh.WITHDRAWN), "RevokedKeys" in box.read(ssh.CONF)) == ([], False)
+
+
+def test_withdrawal_does_not_replace_another_list_of_revoked_keys(box, monkeypatch):
+    box.put("/etc/ssh/sshd_config", "Include /etc/ssh/sshd_config.d/*.conf\nRevokedKeys /etc/ssh/theirs\n")
+    box.put("/root/.ssh/authorized_keys", key(1))
+    box.converge(monkeypatch, NodeSecurity, ssh_keys=[key(1), key(2)])
+    assert "Delete the key from these files" in box.module(monkeypatch, NodeSecurity, ssh_keys=[key(2)])["msg"]
+    box.converge(monkeypatch, NodeSecurity, ssh_keys=[key(1)])
+
+
+def test_list_that_is_not_exclusive_withdraws_nothing(box, monkeypatch):
+    box.converge(monkeypatch, NodeSecurity, ssh_keys=[key(1)])
+    box.converge(monkeypatch, NodeSecurity, ssh_keys=[key(2)], exclusive=False)
+    assert ssh.lines(box, ssh.KEYS) == [key(2), key(1)]
+
+
 def test_profile_and_its_end(box, monkeypatch):
     box.put(profile.PROXY, "LISTEN_IP=192.0.2.1")
     calls = box.converge(monkeypatch, NodeSecurity, hardening=True, trusted=["192.0.2.0/24"], tls_minimum="1.3")
@@ -215,7 +240,7 @@ def test_blocks_keep_their_key_files(box, monkeypatch):
         (INCLUDE, "PermitRootLogin yes\nPasswordAuthentication yes", "may still work under 'Match Host a' in"),
         (INCLUDE, "AuthorizedKeysFile /etc/other", "cannot log in under 'Match Host a'"),
         (INCLUDE + "Match User b\nRevokedKeys none", "", "still log in under 'Match User b'"),
-        (INCLUDE + "RevokedKeys /etc/other", "", "ignores RevokedKeys in /etc/ssh/sshd_config"),
+        (INCLUDE + "RevokedKeys /etc/other", "", "would ignore RevokedKeys in /etc/ssh/sshd_config"),
         ("Match Host localhost\n" + INCLUDE, "", "only for 'Match Host localhost'"),
         ("Port 22", "", "does not read"),
     ],
@@ -224,8 +249,10 @@ def test_configuration_that_defeats_ours_is_named(box, monkeypatch, main, earlie
     box.put("/etc/ssh/sshd_config", main)
     box.put("/etc/ssh/sshd_config.d/00-access.conf", f"Match Host a\n{earlier}")
     wishes = {"hardening": True, "ssh_keys": [key(1)], "revoked_ssh_keys": [key(2)]}
-    (warning,) = box.module(monkeypatch, NodeSecurity, **wishes, _ansible_check_mode=True)["warnings"]
-    assert said in warning
+    result = box.module(monkeypatch, NodeSecurity, **wishes, _ansible_check_mode=True)
+    # only a block that keeps more keys out is harmless
+    assert result["failed"] != said.startswith("cannot log in")
+    assert said in (result["msg"] if result["failed"] else result["warnings"][0])
 
 
 @pytest.mark.parametrize(

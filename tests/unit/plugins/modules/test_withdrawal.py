@@ -16,14 +16,15 @@ from ansible.utils.vars import load_extra_vars
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall import lockout, rules
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import record
-from ansible_collections.baremetal.proxmox.plugins.modules import resources
+from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import resources as phase
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import tracking
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import security, tracking
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.model import Call
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping.subjects import reduced
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Clone, Team, vms
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_node_security import key
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_tracking import Site
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_absent_items import run_with
 
@@ -262,6 +263,25 @@ def test_extra_variable_only_counts_where_it_says_who_has_access(office, monkeyp
     monkeypatch.setattr(load_extra_vars, "extra_vars", {"given": "alice@pve"}, raising=False)
     office.site(access(users=[{**ALICE, key: trusted("{{ given }}")}], given="alice@pve"))
     assert office.account("bob@pve")["enable"] != is_withdrawn
+
+
+def test_missing_list_of_ssh_keys_is_refused(office):
+    def ask(**variables):
+        request = tracking.recording(office.describe(variables)[0], tracking.NODE, [])
+        return office.run_module(planned_changes, steps=[], tracking=[request])["refusals"]
+
+    assert ask(pve_security_ssh_keys=[key(1), key(2)]) == ask(pve_security_ssh_keys=[key(1)]) == []
+    (refusal,) = ask()
+    assert "ssh_key admin1 has left the inventory, but pve_security_ssh_keys is no longer defined" in refusal
+    assert ask(pve_untracked=["ssh_key admin1"]) == ask() == []
+
+
+def test_replaced_list_of_ssh_keys_is_not_exclusive(tmp_path, monkeypatch):
+    (tmp_path / "hosts.yml").write_text("pve_security_ssh_keys: []\n")
+    run = run_with(ansible_inventory_sources=[str(tmp_path / "hosts.yml")], pve_security_ssh_keys=[key(1)])
+    assert [call.arguments.get("exclusive") for call in security.machine(run.own)] == [None]
+    monkeypatch.setattr(load_extra_vars, "extra_vars", {"pve_security_ssh_keys": []}, raising=False)
+    assert [call.arguments.get("exclusive") for call in security.machine(run.own)] == [False]
 
 
 def test_tags_postpone_a_withdrawal(staffed):
