@@ -31,6 +31,8 @@ notes:
     which O(state=gathered) shows. The first change moves such a job to C(/etc/pve/jobs.cfg) under that name.
   - With O(state=merged), O(config[].vmid) keeps the members that somebody else has added. It only loses those that
     an earlier run has listed. With O(api_host), there is no record of earlier runs, and the option lists all members.
+  - O(config[].prune_backups) is set as a whole. With O(state=merged), the module refuses to drop a C(keep_) key
+    that no earlier run has listed, unless it is set to V(0). With O(api_host), there is no record of earlier runs.
 options:
   config:
     description: List of backup jobs. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
@@ -244,11 +246,11 @@ gathered:
 """
 
 from ..module_utils.resources.jobs import BackupJob
-from ..module_utils.resources.run import ResourceModule
+from ..module_utils.resources.retention_run import RetentionModule
 
 
 def main() -> None:
-    ResourceModule(BackupJob).run()
+    RetentionModule(BackupJob).run()
 
 
 if __name__ == "__main__":

@@ -315,10 +315,17 @@ options:
     choices: [create, skip]
     default: create
   protect_backups:
-    description: If a new guest has the VMID and name of a backup, say so, and protect the latest one. Otherwise,
-      backups of the empty guest push it out of the retention.
+    description: Refuse to create a guest that has the VMID and name of a backup, because backups of the empty guest
+      would push it out of the retention. If O(allow_rebuild) or O(ignore_backups) names the guest, create it, and
+      protect the latest backup.
     type: bool
     default: false
+  ignore_backups:
+    description: VMIDs of the guests that O(protect_backups) does not refuse.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.8.0
   require_backup:
     description: Only remove or rebuild a guest that has a backup of all its volumes that is younger than this,
       such as V(12h).

@@ -28,6 +28,8 @@ notes:
   - The storage C(local) always exists, on every node.
   - The module refuses a change of O(config[].prune_backups) or O(config[].nodes) after which backup jobs would remove each
     other's backups, or leave guests out.
+  - O(config[].prune_backups) is set as a whole. With O(state=merged), the module refuses to drop a C(keep_) key that no
+    earlier run has listed, unless it is set to V(0). With O(api_host), there is no record of earlier runs.
 options:
   config:
     description: List of storage definitions. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.

@@ -7,7 +7,8 @@
 import json
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup, file_backup
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup, file_backup, guest, survivors
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.model import Problem
 from test_backup_inventories import GUESTS, STORAGE, TOKEN, WIKI, host
 
 ACME = {"ansible_host": "192.0.2.31", "pbs_server_certificate_domains": [{"domain": "pbs1.example.org"}]}
@@ -126,6 +127,23 @@ def test_user_keeps_the_right_to_prune_for_its_other_storage():
     second = STORAGE | {"storage": "second", "prune_backups": "keep-last=3"}
     given = node(cluster={"pve_backup_storages": [STORAGE, second]})
     assert list_revoked(backup.accounts(given)) == [("prod@pbs!pbs", "DatastorePowerUser")]
+
+
+@pytest.mark.parametrize(
+    ("notes", "cluster", "is_problem"),
+    [("wiki", {}, True), ("", {}, True), ("other", {}, False), ("wiki", {"pve_restore_exclude": [120]}, False)],
+)
+def test_plan_of_a_new_cluster_marks_the_guests_with_backups(notes, cluster, is_problem):
+    saved = {"vmid": 120, "type": "lxc", "time": 9, "size": 1, "notes": notes, "damaged": False, "fingerprint": None}
+    namespace = {"store": "store1", "ns": "rack", "backups": [saved | {"owner": "prod@pbs!pbs"}]}
+    results = {"__pve_survivors": {"results": [{"item": "pbs1", "namespaces": [namespace]}]}}
+    (text,) = survivors.notes(host("pve1", cluster, results), {"container 120"})
+    assert (isinstance(text, Problem), "playbooks/restore.yml" in text) == (is_problem, True)
+
+
+def test_backup_server_in_a_guest_is_created_anew():
+    cluster = {"pve_guests": [GUESTS[0] | {"address": "192.0.2.31/24"}, GUESTS[1]]}
+    assert guest.modules(host("pve1", cluster))["container"]["ignore_backups"] == ["120"]
 
 
 ONLY_WIKI = WIKI | {"guests": ["wiki"]}

@@ -14,7 +14,7 @@ from . import unknown
 from .changes import Change, Present, Wanted, lenient, refuse
 from .errors import Refused
 from .findings import Finding, Invalid, did_you_mean, dotted, expected, listed, show
-from .kinds import option_name
+from .kinds import PRUNE, option_name
 from .resource import Field, Item, OrderedList, Resource, Variant, Version
 
 
@@ -155,8 +155,11 @@ class Planner:
         return Change("update", item.key, item, present, to_set, tuple(to_unset))
 
     def _warn_of_dropped_keys(self, item: Wanted, one: Field, current: object, value: object) -> None:
-        """C(merged) keeps omitted options, but not the omitted keys of one. Their values may be confidential."""
-        if self.state != "merged" or self.resource.merges_keys:
+        """C(merged) keeps omitted options, but not the omitted keys of one. Their values may be confidential.
+
+        A retention has a check of its own.
+        """
+        if self.state != "merged" or self.resource.merges_keys or one.kind is PRUNE:
             return
         if isinstance(current, Mapping) and isinstance(value, Mapping) and (dropped := current.keys() - value.keys()):
             problem = f"given as a whole, so it loses {listed(sorted(dropped))}"

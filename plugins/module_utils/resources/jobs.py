@@ -58,6 +58,7 @@ class BackupJob(Resource):
     name = "backup job"
     plural = "backup jobs"
     module = "backup_job"
+    runner = "resources.retention_run.RetentionModule"
     variable = "pve_backup_jobs"
     state_variable = "pve_backup_jobs_state"
     description = ("Creates, changes and removes the backup jobs of a Proxmox VE cluster.",)
@@ -72,6 +73,7 @@ class BackupJob(Resource):
         "Jobs in C(/etc/pve/vzdump.cron) have no lasting ID. They are named C(cron-) and a checksum of their settings, which"
         " O(state=gathered) shows. The first change moves such a job to C(/etc/pve/jobs.cfg) under that name.",
         NOTE.format("vmid"),
+        retention.NOTE,
     )
     examples = """
 - name: Back up all guests every night, and keep the backups of the databases longer

@@ -10,6 +10,11 @@ from collections.abc import Mapping
 
 from ..core.changes import Change
 
+NOTE = (
+    "O(config[].prune_backups) is set as a whole. With O(state=merged), the module refuses to drop a C(keep_) key that no earlier"
+    " run has listed, unless it is set to V(0). With O(api_host), there is no record of earlier runs."
+)
+
 
 def keeps_fewer(old: Mapping[str, int], new: Mapping[str, int]) -> bool:
     """Of the keep options that are set. Without any, all backups stay."""

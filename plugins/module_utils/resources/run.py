@@ -188,6 +188,10 @@ class ResourceModule:
     def _state(self, state: str) -> str:
         return "replaced" if state == "deleted" and self.resource.single and not self.resource.listed else state
 
+    def needs_record(self, wanted: Any) -> bool:
+        """Return whether a task that calls the module has to know what earlier ones have listed."""
+        return bool(self.resource.member_lists)
+
     def monitors(self, module: AnsibleModule) -> Any:
         """A connection to Ceph's monitors, None where there are none, and False where none is needed."""
         on_ceph = type(self).ceph is not ResourceModule.ceph and not module.params.get("api_host")

@@ -12,6 +12,7 @@ from .all import RESOURCES
 from .guests.image_files.run import ImageModule
 from .guests.run import GuestModule
 from .ha.expansion import Expansion
+from .retention_run import RetentionModule
 from .sdn.run import SdnModule
 from .storage_run import StorageModule
 
@@ -22,6 +23,7 @@ __all__ = [
     "ImageModule",
     "PoolModule",
     "RealmModule",
+    "RetentionModule",
     "SdnModule",
     "StorageModule",
 ]

@@ -217,6 +217,7 @@ class Storage(Resource):
         "The storage C(local) always exists, on every node.",
         "The module refuses a change of O(config[].prune_backups) or O(config[].nodes) after which backup jobs would remove"
         " each other's backups, or leave guests out.",
+        retention.NOTE,
     )
     examples = """
 - name: Create storages

@@ -19,17 +19,18 @@ from ..core.options import Options
 from ..core.resource import Item
 from .jobs import BackupJob
 from .relations import backup_jobs, losses, prediction
+from .retention_run import RetentionModule, RetentionRun
 from .run import ResourceModule, Run
 
 _OF_BACKUPS = {"prune-backups": "prune_backups", "nodes": "nodes"}
 
 
-class StorageModule(ResourceModule):
+class StorageModule(RetentionModule):
     def flow(self, module: Options, api: Api) -> Run:
         return _StorageRun(self.resource, module, api)
 
 
-class _StorageRun(Run):
+class _StorageRun(RetentionRun):
     def problems(self, changes: Sequence[Change]) -> Iterable[Finding]:
         yield from super().problems(changes)
         if self.api.installed:

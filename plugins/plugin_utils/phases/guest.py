@@ -165,6 +165,15 @@ def ignored_volumes(host: Host) -> dict[str, object]:
     return {"ignore_volumes": guests} if guests else {}
 
 
+def ignored_backups(host: Host) -> dict[str, list[str]]:
+    """A backup server is created anew, because no backup on it can be restored before that."""
+    vmids = list(host.values["pve_restore_exclude"])
+    for name in host.run.servers if host.values.get("pve_guests") else ():
+        if entry := items(host).by_address.get(host.run.host(name).values["pbs_server_address"]):
+            vmids.append(entry.vmid)
+    return {"ignore_backups": list(map(str, vmids))} if vmids else {}
+
+
 def rebuilt(host: Host) -> list[int]:
     """The VMIDs of the VMs that this run has rebuilt."""
     made = host.result("__pve_guest_result") or host.result("pve_access_result")
@@ -206,7 +215,7 @@ def modules(host: Host) -> Data:
         protect_backups="pve_guest_protect_backups",
         workers="pve_guest_workers",
     )
-    how |= _skipping(host) | _rebuilding(host) | ignored_volumes(host) | _limited_state(host)
+    how |= _skipping(host) | _rebuilding(host) | ignored_volumes(host) | ignored_backups(host) | _limited_state(host)
     guests = {
         kind: {
             "config": _with_ha(host, [*found.first[kind], *_limit(host).among(listed_as(host, kind))]),
@@ -345,6 +354,7 @@ def finish(host: Host) -> Work:
             | _skipping(host)
             | _rebuilding(host)
             | ignored_volumes(host)
+            | ignored_backups(host)
         )
         guests = {
             kind: {"config": _with_ha(host, late[kind]), **_written_as(items(host), kind), **how} for kind in KINDS

@@ -77,6 +77,7 @@ def create(host: Host) -> Work:
             "config": own,
             "protect_backups": modules[kind]["protect_backups"],
             **guest.ignored_volumes(host),
+            **guest.ignored_backups(host),
         }
     yield Call({"config": config})
 

@@ -15,7 +15,7 @@ from ..backups.survivors import Survivors
 from ..guests.restore_targets import Listed, listed
 from . import backup, guest
 from .context import Host, cached
-from .model import Call, Work
+from .model import Call, Problem, Work
 
 _FOUND = "__pve_survivors"
 
@@ -54,9 +54,25 @@ def answers(host: Host) -> Iterator[Survivors]:
 
 
 def notes(host: Host, created: set[str]) -> Iterator[str]:
-    """C(created): subjects of the plan. Once the cluster has the storage, the modules say this, and also compare the name."""
+    """Yield a C(Problem) for each guest that the modules will refuse once the cluster has the storage, or else a note.
+
+    C(created): subjects of the plan. Only the modules can read the name in a backup, but its notes may have it.
+    """
     for found in answers(host) if host.result(_FOUND) else ():
         latest = found.latest()
         for one in (one for one in guests(host) if one.vmid in latest and latest[one.vmid].type == one.type):
-            if created & {f"{kind} {one.vmid}" for kind in guest.KINDS}:
-                yield Predecessor(f"{KINDS[one.type]} {one.vmid} {one.name}".strip(), latest[one.vmid]).note
+            if not created & {f"{kind} {one.vmid}" for kind in guest.KINDS}:
+                continue
+            title, saved = f"{KINDS[one.type]} {one.vmid} {one.name}".strip(), latest[one.vmid]
+            is_other = saved.notes and one.name not in saved.notes
+            if is_other or _may_be_empty(host, one):
+                yield Predecessor(title, saved).note
+            else:
+                yield Problem(f"{title} is missing, but has a {saved}. To get it back, run playbooks/restore.yml")
+
+
+def _may_be_empty(host: Host, missing: Listed) -> bool:
+    values = host.values
+    is_rebuilt = f"{missing.vmid} {missing.name}".strip() in values.get("pve_guest_rebuild", ())
+    is_ignored = str(missing.vmid) in guest.ignored_backups(host).get("ignore_backups", ())
+    return is_rebuilt or is_ignored or not values["pve_guest_protect_backups"]

@@ -283,7 +283,9 @@ def collect(run: Run) -> list[Line]:
     if guests(run.own) and (first := _first(run)):
         created = {one["subject"] for one in lines if one["action"] == "create"}
         step = registry.STEPS["resources.cluster"]
-        lines += [remark(step, first.name, text, "unknown", "note") for text in survivors.notes(first, created)]
+        for text in survivors.notes(first, created):
+            kind = ("problem",) if isinstance(text, Problem) else ("unknown", "note")
+            lines.append(remark(step, first.name, str(text), *kind))
         lines += _of_guests(first, list(lines))
     lines = list(pending.settled(run, hook_lines.with_tasks(run, taking_part(run), lines)))
     if all(_only_for_changes(run, one) or _is_advice(one) for one in lines):

@@ -152,8 +152,8 @@ argument_specs:
         type: bool
         default: true
         description: >-
-          If a new guest has the VMID and name of a backup, report this, and protect the latest backup, so that backups of
-          the new, empty guest do not prune it.
+          Refuse to create a guest that has the VMID and name of a backup, unless O(pve_guest_rebuild) or C(pve_restore_exclude)
+          names it. The run then protects the latest backup, so that backups of the empty guest do not prune it.
       pve_guest_firewall_state:
         type: str
         choices: [merged, replaced]

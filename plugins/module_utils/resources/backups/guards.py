@@ -27,12 +27,17 @@ from .taking import not_recent
 GET_BACK = "To get its data back instead, run playbooks/restore.yml"
 
 
+def advise_restoring(vmid: object) -> str:
+    return f"To get it back, run playbooks/restore.yml -e pve_restore_guests={vmid}"
+
+
 @dataclass(frozen=True)
 class Predecessor:
-    """The last backup of a guest that is about to be created anew."""
+    """The last backup of a guest that is about to be created anew. C(is_certain): it is known to have that guest's name."""
 
     title: str
     backup: Backup
+    is_certain: bool = True
 
     @property
     def note(self) -> str:
@@ -45,24 +50,26 @@ class Predecessor:
 
 
 class Predecessors:
-    """One for each storage, because each has its own retention."""
+    """One for each storage, because each has its own retention. C(problems): why some backups cannot be listed."""
 
     def __init__(self) -> None:
         self.found: list[Predecessor] = []
+        self.problems: list[str] = []
 
-    def find(self, api: Api, kind: str, names: Mapping[int, str]) -> Iterator[Finding]:
+    def find(self, api: Api, kind: str, names: Mapping[int, str]) -> list[Finding]:
         """C(names): of the new guests. A backup that cannot be read may have that name."""
         catalog = Catalog(ClusterView(api), vmids=names)
         for vmid, name in names.items():
+            title = f"{KINDS[kind].noun} {vmid} {name}".strip()
             own = [one for one in catalog.of(vmid) if one.type == kind and not one.damaged]
             for backup in {(one.storage, one.node): one for one in reversed(own)}.values():
                 try:
-                    same = catalog.saved(backup).name in (name, name or f"CT{vmid}")
+                    if catalog.saved(backup).name in (name, name or f"CT{vmid}"):
+                        self.found.append(Predecessor(title, backup))
                 except Invalid:
-                    same = True
-                if same:
-                    self.found.append(Predecessor(f"{KINDS[kind].noun} {vmid} {name}".strip(), backup))
-        yield from (Finding("", f"New guests may have backups, but {text}", warning=True) for text in catalog.problems)
+                    self.found.append(Predecessor(title, backup, is_certain=name in backup.notes.split()))
+        self.problems = catalog.problems
+        return [Finding("", f"New guests may have backups, but {text}", warning=True) for text in self.problems]
 
     def changes(self, kind: str) -> list[Declared]:
         backups = (one.backup for one in self.found if not one.backup.protected)

@@ -100,11 +100,19 @@ class ManagedGuest(GuestDefinition):
         },
         "protect_backups": {
             "description": (
-                "If a new guest has the VMID and name of a backup, say so, and protect the latest one. Otherwise, backups of the"
-                " empty guest push it out of the retention."
+                "Refuse to create a guest that has the VMID and name of a backup, because backups of the empty guest would push"
+                " it out of the retention. If O(allow_rebuild) or O(ignore_backups) names the guest, create it, and protect"
+                " the latest backup."
             ),
             "type": "bool",
             "default": False,
+        },
+        "ignore_backups": {
+            "description": "VMIDs of the guests that O(protect_backups) does not refuse.",
+            "type": "list",
+            "elements": "str",
+            "default": [],
+            "version_added": "0.8.0",
         },
         "require_backup": {
             "description": (

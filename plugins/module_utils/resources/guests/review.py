@@ -30,6 +30,7 @@ from .checks import (
     containers,
     hardware,
     imports,
+    lost_guests,
     moves,
     new_guests,
     passwords,
@@ -223,6 +224,10 @@ class Review:
         self.predecessors.found = [
             predecessor for predecessor in found if str(predecessor.backup.vmid) not in self._rebuilt
         ]
+        items = [self._items.get(plan.vmid, self.changes[plan.vmid].goal) for plan in self._list_new()]
+        items = [item for item in items if item.key not in self._rebuilt]
+        for _vmid, refusal in lost_guests.check_lost_guests(self._request, self._api, items, self.predecessors):
+            yield refusal
 
     def _place_new_guests(self, settled: Mapping[str, Wanted]) -> Iterator[Finding]:
         choice = choose_nodes(self._list_new(), self._view)

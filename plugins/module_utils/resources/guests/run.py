@@ -21,8 +21,11 @@ from ...core.options import Options
 from ...core.resource import Item
 from ...core.workers import Job
 from ...guests.guest import BACKUP_LOCK
+from ...guests.options import parse_options
 from ...view.cluster import ClusterView
 from .. import postponing
+from ..backups.guards import Predecessors
+from ..cluster import Guest
 from ..many_at_once import ManyAtOnce
 from ..planned import read_planned
 from ..run import ResourceModule
@@ -32,6 +35,7 @@ from .apply.remove import remove_guest
 from .apply.schedule import Schedule
 from .apply.session import Form, Session
 from .apply.update import update_guest
+from .checks.lost_guests import check_lost_guests
 from .images import GuestImage, volume_id
 from .options.definition import GuestDefinition
 from .planning.merge import MergeRules
@@ -154,7 +158,23 @@ class GuestRun(ManyAtOnce):
     def _without_postponed(self, wanted: Sequence[Wanted]) -> Sequence[Wanted]:
         """A guest that is rebuilt is not a missing one."""
         super()._without_postponed([item for item in wanted if item.key not in self._rebuilds.by_vmid])
+        if self._request.protect_backups and self.api.memory and self.api.memory.repairs:
+            self._postpone_lost_guests(wanted)
         return [item for item in wanted if item.key not in self.later]
+
+    def _postpone_lost_guests(self, wanted: Sequence[Wanted]) -> None:
+        """A guest that waits for its restore must not stop a recovery."""
+        known = {*ClusterView(self.api).guests, *self._rebuilds.by_vmid, *self.later}
+        missing = [item for item in wanted if item.key not in known and not self.resource.gone(item.values)]
+        if not missing or self._request.state == "deleted":
+            return
+        predecessors = Predecessors()
+        names = {int(item.key): parse_options(item.values).name for item in missing}
+        predecessors.find(self.api, self._request.definition.kind.type, names)
+        for vmid, refusal in check_lost_guests(self._request, self.api, missing, predecessors):
+            self.later[vmid] = f"{refusal.problem}. {refusal.hint}"
+            self.api.skipped.add((Guest, vmid))
+            self._warn(postponing.warning(self.resource, vmid, self.later[vmid]))
 
     def _wanted_and_present(self, state: str, wanted: Sequence[Wanted]) -> tuple[Sequence[Wanted], dict[str, Present]]:
         wanted, present = super()._wanted_and_present(state, wanted)

@@ -19,7 +19,7 @@ from ...core.grouping import collecting, some
 from ...core.resource import Item, Resource
 from ..member_lists import MemberList
 from .lineage import Lineage, describe_remedy
-from .record import Members, Objects, Record, label_members, label_objects
+from .record import Members, Objects, Record, label_members, label_objects, mark
 from .revisions import Checkout
 
 _UNKNOWN = "because no earlier run has listed it. To remove it, use the state replaced"
@@ -32,6 +32,7 @@ class Memory:
     C(lacking): the objects of the record that this checkout does not declare.
     C(replaced): the kinds whose lists are not those of the inventory. C(is_guessed): the record may be that of another one.
     C(listed): the members that the items of this run list. C(applied): the members to record for these items.
+    C(repairs): the run is a recovery, which no refusal may stop.
     """
 
     def __init__(
@@ -43,7 +44,9 @@ class Memory:
         *,
         replaced: Collection[str] = (),
         is_guessed: bool = False,
+        repairs: bool = False,
     ) -> None:
+        self.repairs = repairs
         self._own = deepcopy(own)
         self._others = list(others)
         self._lacking = lacking or {}
@@ -100,6 +103,15 @@ class Memory:
                         values[members.option] = resource.field(members.option).kind.read(together)
                 items.append(replace(item, values=values))
         return items
+
+    def has_declared(self, kind: str, identity: str, name: str) -> bool:
+        """Return whether an earlier run has recorded a guest with this name."""
+        marks = {**self._own.former.get(kind, {}), **self._own.declared.get(kind, {})}
+        return marks.get(identity) == mark(name)
+
+    def list_foreign(self, kind: str, item: Wanted, members: MemberList, current: Item) -> set[str]:
+        """Note what the item lists, and return the existing members that this inventory has never listed."""
+        return self._observe(kind, item, members, current) - self._list_earlier_members(kind, item, members)
 
     def keep_objects(self, resource: Resource, unlisted: Iterable[str]) -> list[str]:
         """Return the identities that C(overridden) must not remove."""

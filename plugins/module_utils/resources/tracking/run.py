@@ -208,7 +208,15 @@ class _Tracker:
     def make_memory(self) -> Memory:
         own, others, replaced = self._shelf.stored, self._shelf.others.values(), self._request.replaced
         is_guessed = self.withdrawal.is_guessed and not self._request.repairs
-        return Memory(own, others, self._lacking, self._lineage, replaced=replaced, is_guessed=is_guessed)
+        return Memory(
+            own,
+            others,
+            self._lacking,
+            self._lineage,
+            replaced=replaced,
+            is_guessed=is_guessed,
+            repairs=self._request.repairs,
+        )
 
     @property
     def applied_members(self) -> Members:

@@ -19,7 +19,7 @@ from .record import TASKS, Record, Shelf, find_directory
 
 def run_task(runner: Any, module: Options, api: Api, wanted: Any) -> Any:
     """Return the result of one resource module. C(runner): its C(ResourceModule)."""
-    if not runner.resource.member_lists:
+    if not runner.needs_record(wanted):
         return runner.result(module, api, wanted)
     with remembering_members(module) as api.memory:
         return runner.result(module, api, wanted)

@@ -83,6 +83,7 @@ def test_an_empty_successor_protects_the_backup(site):
     volume = site.saved(110, days=1)
     site.lose(110)
     new = {"config": [{"vmid": 110, "name": "web", "node": "pve1"}], "protect_backups": True}
+    new["ignore_backups"] = [110]
     predicted = site.module(VirtualMachine, check=True, **new)
     assert site.writes == []
     result = site.module(VirtualMachine, **new)

@@ -29,6 +29,7 @@ class GuestRequest:
     allow_rebuild: Collection[str] = ()
     ignore_volumes: Collection[str] = ()
     protect_backups: bool = False
+    ignore_backups: Collection[str] = ()
     require_backup: str | None = None
 
     @classmethod
@@ -47,6 +48,7 @@ class GuestRequest:
             allow_rebuild=get_list(params, "allow_rebuild"),
             ignore_volumes=get_list(params, "ignore_volumes"),
             protect_backups=bool(params.get("protect_backups")),
+            ignore_backups=get_list(params, "ignore_backups"),
             require_backup=require_backup,
         )
 
