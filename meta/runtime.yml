@@ -335,6 +335,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     pool:
       action_plugin: baremetal.proxmox.node_module
+    qnetd_login:
+      action_plugin: baremetal.proxmox.node_module
     realm:
       action_plugin: baremetal.proxmox.node_module
     realm_sync_job:

@@ -59,6 +59,17 @@
           ansible.builtin.debug:
             msg: Some nodes outside --limit cannot be read.
 
+    - name: Look for the keys of the nodes on a QNetd host outside of this run
+      baremetal.proxmox.step: {name: qnetd.keys, item: "{{ item }}"}
+      loop: "{{ query('baremetal.proxmox.decided', 'qnetd.keys') }}"
+      delegate_to: "{{ item }}"
+      check_mode: true
+      diff: false
+      register: __pve_qnetd_keys
+      ignore_unreachable: true
+      # The plan reports it
+      failed_when: false
+
     - name: Look for free addresses in NetBox
       baremetal.proxmox.step: {name: compare.addresses}
       check_mode: true

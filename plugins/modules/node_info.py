@@ -180,6 +180,13 @@ node:
       type: list
       elements: int
       version_added: 0.3.0
+    enterprise:
+      description: >-
+        By C(pve) and C(pbs), V(official) or V(mirror) if the enterprise repository is enabled and usable, and V(lapsed) if the
+        subscription has ended.
+      returned: if there is any
+      type: dict
+      version_added: 0.8.0
     secure_boot:
       description: Whether the machine was started with Secure Boot. False in a container. With V(host).
       type: bool
@@ -265,6 +272,12 @@ node:
           type: list
           elements: str
           version_added: 0.6.0
+        root_keys:
+          description: Public SSH keys of root on this node and on the other members, including earlier ones.
+          returned: if there are any
+          type: list
+          elements: str
+          version_added: 0.8.0
         corosync_conf_local:
           description: Whether C(/etc/corosync/corosync.conf) exists.
           type: bool
@@ -372,6 +385,12 @@ node:
           description: Flags that are set for all OSDs, such as V(noout).
           type: list
           elements: str
+        overridden:
+          description: Settings of the monitors' database, with C(who) and C(name), that a C(section) of C(ceph.conf) overrides.
+          returned: if there are any
+          type: list
+          elements: dict
+          version_added: 0.8.0
         incomplete:
           description:
             - Incomplete daemons of this node by V(mon), V(mgr) and V(mds), each with name and what is C(missing).
@@ -487,13 +506,14 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.cluster.membership import await_quorum, cluster_info, corosync_status
+from ..module_utils.cluster.root_keys import list_root_keys
 from ..module_utils.core import errors
 from ..module_utils.core.parsers import MIB
 from ..module_utils.core.prepared import PreparedModule
 from ..module_utils.guests.config import GuestConfig
 from ..module_utils.lease import losses
 from ..module_utils.lease.record import Record
-from ..module_utils.node import ceph_keys, fstab, networking, notify_worker, secure_boot, shutdown_record
+from ..module_utils.node import ceph_keys, enterprise, fstab, networking, notify_worker, secure_boot, shutdown_record
 from ..module_utils.node.hardware import bonds, firmware, nics
 from ..module_utils.node.machine import SERVICES, Machine, require_root
 from ..module_utils.sdn import runtime as sdn_runtime
@@ -552,6 +572,8 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
             "missing_nic_names": list(missing),
         }
         node |= {"bonds": states} if (states := bonds.states(machine)) else {}
+    if repositories := enterprise.find_repositories(machine):
+        node["enterprise"] = repositories
     if paths := module.params["mounts"]:
         node["mounts"] = fstab.states(machine, paths)
     if asked & {"host", "cluster"}:
@@ -562,6 +584,8 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
             node["cluster"] = cluster_info(local, *corosync_status(machine))
             if rejoining := losses.list_rejoining(machine):
                 node["cluster"]["rejoining"] = rejoining
+            if root_keys := list_root_keys(machine, local.members):
+                node["cluster"]["root_keys"] = root_keys
             node |= {"shutdown": True} if shutdown_record.is_open(machine) else {}
             node |= _maintenance(machine)
             node |= {"vmids": sorted(map(int, local.guests))} if local.guests else {}

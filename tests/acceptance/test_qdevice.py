@@ -60,6 +60,15 @@ def test_the_recorded_answers_agree_with_corosync(site: Site):
     assert_contracts(site.rack, "qdevice")
 
 
+def test_no_node_is_root_on_the_backup_server(site: Site):
+    key, file = site.run("pve1", ["cat", "/root/.ssh/id_rsa.pub"]).strip(), "/root/.ssh/authorized_keys"
+    before = site.run("pbs1", ["cat", file])
+    assert key.split()[1] not in before
+    site.run("pbs1", ["sh", "-c", f"echo '{key}' >> {file}"])
+    site.converge(*QDEVICE)
+    assert site.run("pbs1", ["cat", file]) == before
+
+
 def test_a_node_with_a_new_boot_disk_gets_the_vote_again(site):
     node, survivor = "pve1", "pve2"
     lose(site, node, survivor)

@@ -124,6 +124,7 @@ class ClusterInfo(TypedDict, total=False):
     links: list[LinkInfo]
     lost: list[str]
     rejoining: list[str]
+    root_keys: list[str]
     corosync_conf_local: bool
     authkey_sha256: str | None
     votes: VotesInfo
@@ -200,6 +201,12 @@ class IncompleteInfo(TypedDict):
     missing: list[str]
 
 
+class OverriddenInfo(TypedDict):
+    who: str
+    name: str
+    section: str
+
+
 class CephInfo(TypedDict, total=False):
     installed: bool
     version: str | None
@@ -221,6 +228,7 @@ class CephInfo(TypedDict, total=False):
     pools: list[CephPoolInfo]
     pgs: dict[str, int]
     flags: list[str]
+    overridden: list[OverriddenInfo]
     incomplete: dict[str, list[IncompleteInfo]]
 
 
@@ -347,6 +355,7 @@ class NodeInfo(TypedDict, total=False):
     mounts: dict[str, MountInfo]
     vmids: list[int]
     secure_boot: bool
+    enterprise: dict[str, str]
     watchdogs: list[WatchdogInfo]
     filesystems: list[FileSystemInfo]
     guests: int | None

@@ -37,6 +37,7 @@ NAMES = {
     "pbs_disk",
     "pbs_notification_test",
     "pbs_subscription",
+    "qnetd_login",
     "storage_shared_lvm",
     "subscription",
 }
@@ -147,6 +148,10 @@ def named(name: str) -> Operation:
         from .pbs_subscription import PbsSubscription
 
         return PbsSubscription()
+    if name == "qnetd_login":
+        from .qnetd_login import QnetdLogin
+
+        return QnetdLogin()
     if name == "storage_shared_lvm":
         from .storage_shared_lvm import StorageSharedLvm
 

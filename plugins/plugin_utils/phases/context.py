@@ -160,7 +160,8 @@ class Host:
     @property
     def node(self) -> NodeInfo:
         """The newest answer of node_info. Empty if the host has not answered."""
-        if self.name not in self.run.play and self is not self.run.own:
+        # The play is empty while 'always' cleans up after a fatal task
+        if self.run.play and self.name not in self.run.play and self is not self.run.own:
             answers = self.run.host(self.run.play[0]).result(OTHERS).get("results", ())
             return node_of(next((one for one in answers if one.get("item") == self.name), {}))
         found = self.result(SEEN) if self.run.planning else self.result(READ) or self.result(SEEN)

@@ -7,13 +7,17 @@
 from __future__ import annotations
 
 import base64
+from contextlib import suppress
+from pathlib import Path
 
 from ...module_utils.core.effects import DESTROYS, Change
-from . import cluster, members
+from . import cluster, members, selection
 from .context import Data, Host
-from .model import Call, Phase, Work
+from .model import Call, Note, Phase, Work
 
 PHASE = Phase("qdevice")
+# Part of the comparison
+QNETD = Phase("qnetd", compared=False)
 
 
 @PHASE.decision
@@ -22,7 +26,6 @@ def server(host: Host) -> str:
     return "" if name in host.run.postponed else name
 
 
-@PHASE.decision
 def needed(host: Host) -> bool:
     return bool(server(host)) and len(host.values["pve_cluster_members"]) % 2 == 0
 
@@ -30,6 +33,18 @@ def needed(host: Host) -> bool:
 def _key(answer: Data) -> list[str]:
     """Type, key and comment. One line, whatever the host has answered."""
     return base64.b64decode(answer.get("content", "")).decode().strip().partition("\n")[0].split()
+
+
+@PHASE.step("cluster_qdevice", reads=True)
+def survey(host: Host) -> Work:
+    """In check mode."""
+    if needed(host):
+        yield from (Call(one.arguments) for one in vote(host) if isinstance(one, Call))
+
+
+@PHASE.decision
+def sets_up(host: Host) -> bool:
+    return bool(host.answer("qdevice.survey").get("differs"))
 
 
 @PHASE.step("packages", part_of="qdevice.vote")
@@ -48,11 +63,10 @@ def node_key(_host: Host) -> Work:
     yield Call({"src": "/root/.ssh/id_rsa.pub"})
 
 
-@PHASE.step("ansible.builtin.lineinfile", part_of="qdevice.vote", checkable=False)
+@PHASE.step("qnetd_login", part_of="qdevice.vote", checkable=False)
 def login(host: Host) -> Work:
     """'pvecm qdevice setup' logs in there."""
-    line = " ".join(_key(host.answer("qdevice.node_key")))
-    yield Call({"path": "/root/.ssh/authorized_keys", "line": line, "create": True, "mode": "0600"}, ())
+    yield Call({"grant": " ".join(_key(host.answer("qdevice.node_key")))}, ())
 
 
 @PHASE.step("ansible.builtin.slurp", reads=True, checkable=False)
@@ -90,3 +104,59 @@ def vote(host: Host) -> Work:
             yield Call({"address": address}, [Change("set up", "the QDevice", new={"address": address})])
     elif not planning or (found and not cluster.joiners(host)):
         yield Call({"state": "absent"}, [Change("remove", "the QDevice", (DESTROYS,))])
+
+
+def _list_controller_keys(host: Host) -> set[str]:
+    """Return the data of the keys with which Ansible may log in to the QNetd host. A node may be the controller."""
+    files = list(Path.home().glob(".ssh/*.pub"))
+    for name in ("ansible_ssh_private_key_file", "ansible_private_key_file"):
+        if private := host.run.host(server(host)).values.read(name).value:
+            files.append(Path(f"{private}.pub").expanduser())
+    words: set[str] = set()
+    for file in files:
+        with suppress(OSError):
+            words.update(file.read_text(errors="replace").split()[1:2])
+    return words
+
+
+def _revocation(host: Host) -> Data:
+    keys: set[str] = set()
+    for name in host.run.nodes:
+        keys.update(members.newest_answer(host, name).get("cluster", {}).get("root_keys", ()))
+    own = _list_controller_keys(host)
+    return {"revoke": sorted(key for key in keys if own.isdisjoint(key.split()))}
+
+
+@QNETD.step("qnetd_login", reads=True)
+def keys(host: Host) -> Work:
+    """In check mode, for a QNetd host that the comparison does not reach. One node asks for all."""
+    nodes = [name for name in host.run.play if name in host.run.nodes]
+    if nodes[:1] == [host.name] and server(host) not in ("", *host.run.play) and not selection.active(host):
+        yield Call(_revocation(host), on=server(host))
+
+
+def _surveyed_keys(host: Host) -> Work:
+    for node in host.run.nodes:
+        for answer in host.run.host(node).answer("qnetd.keys").get("results", ()):
+            if "changes" not in answer:
+                yield Note(f"{server(host)} cannot be read, so it may still let the nodes log in as root")
+            elif changes := [Change("remove", str(one["item"])) for one in answer["changes"]]:
+                yield Call(_revocation(host), changes, on=server(host))
+
+
+@PHASE.decision
+def logs_out(host: Host) -> bool:
+    """One node does it for all. With run_once, a QNetd host that is off would end the play."""
+    candidates = host.run.play or host.run.variables["ansible_play_hosts_all"]
+    return bool(server(host)) and host.name == candidates[0]
+
+
+@PHASE.step("qnetd_login", once=True, delegates=True, leaf=True, after=["qdevice.vote"])
+def logout(host: Host) -> Work:
+    """Otherwise, root on any node would be root on that host, which often has the backups."""
+    if not server(host):
+        return
+    if host.run.planning and server(host) not in host.run.play:
+        yield from _surveyed_keys(host)
+    else:
+        yield Call(_revocation(host), on=server(host))

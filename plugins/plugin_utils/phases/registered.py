@@ -126,6 +126,8 @@ REGISTERED = {
     "__pve_python_found",
     "__pve_qdevice_node_key",
     "__pve_qdevice_server_key",
+    "__pve_qdevice_survey",
+    "__pve_qnetd_keys",
     "__pve_read",
     "__pve_reboot_kernels",
     "__pve_reboot_settings",

@@ -62,3 +62,44 @@ def test_a_third_node_takes_the_place_of_the_qdevice():
     assert [call.arguments for call in cluster.qdevice(planning.own)] == [{"state": "absent"}]
     assert list(qdevice.vote(planning.own)) == []
     assert [call.arguments for call in qdevice.vote(joining(served(2), **MANAGED).own)] == [{"state": "absent"}]
+
+
+KEYS = ["ssh-rsa AAAAone root@pve1", "ssh-rsa AAAAtwo root@pve2"]
+
+
+def with_keys(variable, **variables):
+    answers = {f"pve{number}": node(number, root_keys=[KEYS[number - 1]]) for number in (1, 2)}
+    return run(answers, variable=variable, pve_cluster_members=["pve1", "pve2"], **MANAGED, **variables)
+
+
+def test_the_keys_of_all_nodes_leave_the_qnetd_host():
+    (call,) = task(with_keys(READ), "qdevice.logout").calls
+    assert (call.on, call.arguments) == ("pbs1", {"revoke": KEYS})
+
+
+def test_the_key_of_a_node_that_is_the_controller_stays(tmp_path, monkeypatch):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    (tmp_path / ".ssh").mkdir()
+    (tmp_path / ".ssh/id_rsa.pub").write_text(f"{KEYS[0]}\n")
+    assert task(with_keys(READ), "qdevice.logout").calls[0].arguments == {"revoke": KEYS[1:]}
+
+
+@pytest.mark.parametrize(
+    ("answer", "expected"),
+    [
+        ({"changes": [{"item": "the SSH key of root@pve1"}]}, ["remove the SSH key of root@pve1"]),
+        ({"changes": []}, []),
+        ({"unreachable": True}, ["pbs1 cannot be read, so it may still let the nodes log in as root"]),
+    ],
+)
+def test_the_plan_has_the_keys_on_a_host_outside_of_the_run(answer, expected):
+    planning = with_keys(SEEN)
+    assert decided(planning, "qnetd.keys") == ["pbs1"]
+    planning.variables["__pve_qnetd_keys"] = {"results": [answer]}
+    planning.planning = True
+    assert [one if isinstance(one, str) else str(one.changes[0]) for one in qdevice.logout(planning.own)] == expected
+
+
+@pytest.mark.parametrize("differs", [False, True])
+def test_a_node_only_gets_the_login_for_a_setup(differs):
+    assert decided(with_keys(READ, __pve_qdevice_survey={"differs": differs}), "qdevice.sets_up") is differs
