@@ -13,7 +13,7 @@ from ..module_utils.core import wording
 from ..module_utils.core.errors import ProxmoxError, without_all_clear
 from ..module_utils.core.readable import describe_line
 from ..module_utils.core.url_secrets import mask_values, stars
-from ..plugin_utils.common import ledger, repeats
+from ..plugin_utils.common import awx, ledger, repeats
 from ..plugin_utils.common.turns import TakesTurns
 from ..plugin_utils.history.actions import Recorded
 from ..plugin_utils.history.steps import RecordsSteps
@@ -59,6 +59,14 @@ class ActionModule(RecordsSteps):
         hosts = set(variables.get("groups", {}).get("all", ()))
         if task.problems:
             return {"failed": True, "changed": False, "msg": "\n".join(repeats.merged(task.problems, hosts))}
+        # for the hosts and playbooks that the validation does not cover
+        if (
+            task.step.module
+            and task.calls
+            and awx.ignores_host_keys([variables])
+            and self._connection.transport == "ssh"
+        ):
+            return {"failed": True, "changed": False, "msg": f"{run.own.name}: {awx.UNCHECKED_HOST_KEYS}."}
         result: dict[str, Any] = {}
         done: list[str] = []
         calls = [one for one in task.calls if given["item"] in (None, one.key)]

@@ -64,6 +64,8 @@ class ActionModule(ActionBase):
                 omit=variables.get("omit"),
             )
         )
+        if awx.ignores_host_keys(hostvars[name] for name in (*arguments["hosts"], *variables["groups"].get("pbs", ()))):
+            verdict.errors.append(awx.UNCHECKED_HOST_KEYS)
         for sentence in verdict.errors:
             # one line each, whatever the callback plugin does with results
             display.error(sentence, wrap_text=False)
@@ -71,11 +73,6 @@ class ActionModule(ActionBase):
             verdict.warnings.append(
                 "inject_facts_as_vars is enabled, so a compromised host can override variables. Set it to false in ansible.cfg"
                 " (or ANSIBLE_INJECT_FACT_VARS=False)."
-            )
-        if awx.ignores_host_keys(hostvars[name] for name in variables["groups"]["all"]):
-            verdict.warnings.append(
-                "This job does not check SSH host keys, so another machine can pose as a host and receive its secrets."
-                " Set ansible_host_key_checking and provide the keys, see docs/awx.md."
             )
         result.update(
             changed=False,

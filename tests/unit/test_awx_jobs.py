@@ -60,9 +60,20 @@ def test_host_key_checking_needs_a_variable_on_every_host(monkeypatch: pytest.Mo
     monkeypatch.setenv("AWX_ISOLATED_DATA_DIR", "/srv/job/artifacts/1")
     assert not awx.disposable()
     assert awx.ignores_host_keys([checked, {}])
-    assert not awx.ignores_host_keys([checked])
+    assert not awx.ignores_host_keys([checked, {"ansible_host_key_checking": False}, {"ansible_connection": "local"}])
     monkeypatch.setenv("ANSIBLE_HOST_KEY_CHECKING", "True")
     assert not awx.ignores_host_keys([{}])
+
+
+@pytest.mark.parametrize(
+    ("playbook", "setting", "is_refused"),
+    [("validate.yml", "", True), ("history.yml", "", True), ("validate.yml", "ansible_host_key_checking=false", False)],
+)
+def test_job_that_checks_no_host_keys_is_refused(play: Play, tmp_path: Path, playbook, setting, is_refused) -> None:
+    (tmp_path / "hosts").write_text(f"[pve]\npve1 ansible_host=192.0.2.11 {setting}\n[web]\nweb1\n")
+    job = {"AWX_PRIVATE_DATA_DIR": str(tmp_path), "ANSIBLE_HOST_KEY_CHECKING": "False"}
+    run = play(tmp_path / "hosts", playbook=playbook, **job)
+    assert (run.code != 0, "files/known_hosts" in run.output, run.connected) == (is_refused, is_refused, False)
 
 
 def test_a_key_file_may_be_in_a_vault(play: Play, tmp_path: Path) -> None:

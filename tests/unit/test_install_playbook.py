@@ -47,11 +47,9 @@ def test_a_job_of_awx_spares_one_machine_and_names_the_one_that_failed(tmp_path_
             "--extra-vars=pve_allow_reinstall=true",
             playbook="install.yml",
             ANSIBLE_SSH_EXECUTABLE=str(ssh),
-            ANSIBLE_HOST_KEY_CHECKING="False",
             ANSIBLE_CALLBACK_RESULT_FORMAT="json",
             AWX_PRIVATE_DATA_DIR=str(tmp_path),
         )
     assert run.code == 2, run.output
-    assert run.warned("This job does not check SSH host keys")
     assert "a job in an execution environment does not remember which machines were installed" in run.output
     assert "Not installed: pve2. Correct the errors above and run the playbook again." in run.output

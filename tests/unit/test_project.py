@@ -143,6 +143,22 @@ def test_ssh_reads_the_host_keys_of_the_project(made):
     assert "globalknownhostsfile files/known_hosts /etc/ssh/ssh_known_hosts" in settings.splitlines()
 
 
+@pytest.mark.system
+def test_it_gets_the_host_keys_that_the_run_has_used(tmp_path):
+    own, other = (f"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI{letter * 43}" for letter in "AB")
+    (tmp_path / "mine").write_text(f"[10.99.0.11]:2222 {own} a comment\n10.99.0.12 {other}\n")
+    run(tmp_path, "ssh-keygen", "-H", "-f", "mine")
+    variables = {
+        "__pve_preflight_facts": {"facts": racks.facts(1)},
+        "pve_gather_project_from": URL,
+        "pve_gather_collection_version": COMMIT,
+        "ansible_port": 2222,
+        "ansible_ssh_common_args": f"-F none -o UserKnownHostsFile={tmp_path}/mine",
+    }
+    assert "gets no SSH host key" not in play(tmp_path, variables, [NEW]).stderr
+    assert (tmp_path / "rack/files/known_hosts").read_text().splitlines()[2:] == [f"[10.99.0.11]:2222,10.99.0.11 {own}"]
+
+
 def test_a_secret_a_hook_and_a_file_work_in_a_shell_and_in_a_job(made, tmp_path):
     (tmp_path / "password").write_text("open sesame")
     vault = {"ANSIBLE_VAULT_PASSWORD_FILE": str(tmp_path / "password")}
@@ -150,8 +166,6 @@ def test_a_secret_a_hook_and_a_file_work_in_a_shell_and_in_a_job(made, tmp_path)
     run(made, "bash", "-c", f"exec <<< 'p@ss word'; {encrypt}", **vault)
     certificate = "req -x509 -newkey ed25519 -nodes -subj /CN=site -keyout inventory/ca.key -out files/site-ca.pem"
     run(made, "openssl", *certificate.split())
-    file = made / "inventory/group_vars/all/project.yml"
-    file.write_text(file.read_text().replace("# ansible_host_key_checking", "ansible_host_key_checking"))
     with (made / "inventory/group_vars/pve.yml").open("a") as settings:
         settings.writelines(re.findall(r"(?m)^    (pve_.*\n)", (made / "README.md").read_text()))
         settings.write('pve_install_root_password: "{{ vault_example }}"\n')

@@ -18,6 +18,11 @@ from .switches import read_switch
 
 # In the order of precedence of the connection plugin ssh
 _HOST_KEY_VARIABLES = ("ansible_ssh_host_key_checking", "ansible_host_key_checking")
+UNCHECKED_HOST_KEYS = (
+    "ansible_host_key_checking: this job does not check SSH host keys, so another machine could pose as a host and receive its"
+    " secrets. Add each key to the project with 'ssh-keygen -F ADDRESS >> files/known_hosts', and set the variable to true in"
+    " inventory/group_vars/all/project.yml. To do without the check, set it to false. See docs/awx.md"
+)
 # AWX shows 1,024 characters of an event. The rest is for what a callback prints around a message.
 _EVENT = 850
 # Color, indentation and line end
@@ -64,10 +69,18 @@ def disposable() -> bool:
 
 
 def ignores_host_keys(hosts: Iterable[Mapping[str, object]]) -> bool:
-    """Whether a job has turned off host key checking for any host. Its environment overrides ansible.cfg."""
+    """Whether a job has turned off host key checking for any host whose variables leave it open.
+
+    Its environment overrides ansible.cfg.
+    """
     if not disposable() and "AWX_ISOLATED_DATA_DIR" not in os.environ:
         return False
     default = next((os.environ[name.upper()] for name in _HOST_KEY_VARIABLES if name.upper() in os.environ), True)
-    return not all(
-        read_switch(next((host[name] for name in _HOST_KEY_VARIABLES if name in host), default)) for host in hosts
-    )
+    if read_switch(default):
+        return False
+    for host in hosts:
+        is_decided = any(name in host for name in _HOST_KEY_VARIABLES)
+        is_local = str(host.get("ansible_connection", "")).rpartition(".")[2] == "local"
+        if not (is_decided or is_local):
+            return True
+    return False

@@ -32,23 +32,23 @@ def for_project(own: Mapping[str, object]) -> dict[str, object]:
     """Also add those of the environment and of ansible.cfg. A project has its own, with its own C(ssh_args)."""
     found = {}
     for name, variable in (_ARGUMENTS | {"port": "ansible_port"}).items():
-        if value := _setting(name):
+        if value := setting(name):
             found[variable] = value
     found.update({name: value for name, value in own.items() if not (name in _PATHS and _is_personal(value))})
-    if route := found.pop("ansible_ssh_args", None) or _route(str(_setting("ssh_args") or "")):
+    if route := found.pop("ansible_ssh_args", None) or _route(str(setting("ssh_args") or "")):
         found["ansible_ssh_common_args"] = f"{route} {found.get('ansible_ssh_common_args', '')}".strip()
     return found
 
 
 def login() -> dict[str, str]:
     """Return the settings for a project's ansible.cfg. As variables, they would override a colleague's command line."""
-    found = {name: _setting(name) for name in ("remote_user", "private_key_file")}
+    found = {name: setting(name) for name in ("remote_user", "private_key_file")}
     return {name: str(value) for name, value in found.items() if value and not _is_personal(value)}
 
 
 def personal_key(own: Mapping[str, object]) -> str | None:
     """Return the key of this run if a project leaves it out."""
-    key = own.get(_KEY) or _setting("private_key_file")
+    key = own.get(_KEY) or setting("private_key_file")
     return str(key) if _is_personal(key) else None
 
 
@@ -63,7 +63,7 @@ def config_files(connection: Mapping[str, object]) -> list[str]:
     return [name for name in names if name not in ("none", "/dev/null")]
 
 
-def _setting(name: str) -> object:
+def setting(name: str) -> object:
     connection_loader.get("ssh", class_only=True)
     configured = constants.config.get_config_value(name, plugin_type="connection", plugin_name="ssh")
     return context.CLIARGS.get(name) or configured

@@ -69,6 +69,23 @@ def evidence(connection: Connection, own_file: str) -> str | None:
     return None
 
 
+def list_known(connection: Connection) -> list[str]:
+    """Return the lines that ssh has for the machine, under its own names. A job of AWX lacks the user's ssh configuration."""
+    settings = read_settings(connection)
+    names = list(dict.fromkeys(_names(connection, settings)))
+    lines = []
+    for file in filter(_exists, dict.fromkeys(_files(settings))):
+        for name in names:
+            for line in run_program("ssh-keygen", "-F", name, "-f", file).stdout.splitlines():
+                words = line.split()
+                if line.startswith("@"):
+                    # an authority, or a revoked key
+                    lines.append(" ".join([words[0], ",".join(names), *words[2:4]]))
+                elif len(words) >= 3 and not line.startswith("#"):
+                    lines.append(" ".join([",".join(names), *words[1:3]]))
+    return list(dict.fromkeys(lines))
+
+
 def run_program(*words: str) -> subprocess.CompletedProcess[str]:
     try:
         return subprocess.run(
