@@ -18,7 +18,7 @@ from ..module_utils.core.identifiers import has_dot_segment
 from ..module_utils.gather import confidential
 from ..module_utils.node.files import write
 from ..plugin_utils.gather import inventory_files as inventory
-from ..plugin_utils.gather import new_inventory, project, route, source
+from ..plugin_utils.gather import known_hosts, new_inventory, project, route, source
 from ..plugin_utils.validation import gathered, trial
 from ..plugin_utils.validation.raw import plain
 
@@ -63,6 +63,10 @@ class ActionModule(ActionBase):
             pattern = "*_vars/**/*"
         if outside := list(filter(has_dot_segment, made)):
             raise AnsibleActionFail(f"The name of a host or group is not usable in a path: {', '.join(outside)}.")
+        if around:
+            lines, unknown = _host_keys(variables["hostvars"], arguments)
+            around[known_hosts.PATH] += "".join(f"{line}\n" for line in lines)
+            cautions += [f"{known_hosts.PATH} gets no SSH host key of {name}. Add it for AWX." for name in unknown]
         result["warnings"] = [*cautions, *_warnings(directory, around)]
         prefix = ""
         if around:
@@ -192,6 +196,18 @@ def _project(arguments: dict[str, Any], variables: dict[str, Any]) -> dict[str, 
 def _connection(variables: Any, arguments: dict[str, Any]) -> dict[str, Any]:
     complete = route.for_project if arguments.get("project") else route.for_inventory
     return dict(_data(complete(_known(variables))))
+
+
+def _host_keys(hostvars: Any, arguments: dict[str, Any]) -> tuple[list[str], list[str]]:
+    """Return the lines for the project, and the hosts without any."""
+    lines, unknown = [], []
+    for name in sorted({str(name) for names in arguments["groups"].values() for name in names}):
+        own = _known(hostvars[name])
+        if found := known_hosts.list_lines(name, own):
+            lines += found
+        elif own.get("ansible_connection") != "local":
+            unknown.append(name)
+    return lines, unknown
 
 
 def _ssh_files(hostvars: Any, arguments: dict[str, Any]) -> Iterator[str]:

@@ -32,8 +32,8 @@ def inventory(tmp_path):
 @pytest.mark.parametrize("own", [{}, {"pve_backup_jobs": []}])
 def test_variable_that_no_node_gets(inventory, file, own):
     beside_theirs = "ignored, because only hosts of the group `pve` read it. Remove it, or merge it into theirs"
-    warning = f"{file}, line 2: pve_backup_jobs: {beside_theirs if own else ELSEWHERE}"
-    assert inventory({file: f"---\n{JOBS}"}, **own) == ([], [warning])
+    error = f"{file}, line 2: pve_backup_jobs: {beside_theirs if own else ELSEWHERE}"
+    assert inventory({file: f"---\n{JOBS}"}, **own) == ([error], [])
 
 
 @pytest.mark.parametrize(
@@ -49,12 +49,12 @@ def test_variable_that_no_node_gets(inventory, file, own):
     ],
 )
 def test_variable_in_the_inventory_file_that_no_node_gets(inventory, hosts, line):
-    assert inventory(hosts=hosts) == ([], [f"hosts, line {line}: pve_host_timezone: {ELSEWHERE}"])
+    assert inventory(hosts=hosts) == ([f"hosts, line {line}: pve_host_timezone: {ELSEWHERE}"], [])
 
 
 def test_variable_that_no_backup_server_gets(inventory):
-    _errors, (warning,) = inventory(pbs_server_repository="test")
-    assert warning.startswith(
+    (error,), _warnings = inventory(pbs_server_repository="test")
+    assert error.startswith(
         "group_vars/pve.yml, line 1: pbs_server_repository: ignored, because no host of the group `pbs`"
     )
 
@@ -67,6 +67,21 @@ def test_variable_that_no_backup_server_gets(inventory):
         ({"group_vars/pbs.yml": "pve_task_hooks: []\n"}, {}),
         ({"group_vars/pbs.yml": "pve_host_repository: test\npbs_server_repository: '{{ pve_host_repository }}'\n"}, {}),
         ({"group_vars/web.yml": f"pve_cluster_name: other\n{JOBS}"}, {}),
+        ({"group_vars/web.yml": f"pve_cluster_name: ''\n{JOBS}"}, {}),
+        (
+            {
+                "group_vars/all.yml": "pve_cluster_name: '{{ site }}'\nsite: prod",
+                "group_vars/web.yml": f"site: lab\n{JOBS}",
+            },
+            {},
+        ),
+        (
+            {
+                "hosts": f"{HOSTS}store2 pbs_server_repository=test ansible_host=192.0.2.22\n",
+                "group_vars/web.yml": "pve_cluster_name: lab\npve_backup_storages: [{storage: a, host: store2, datastore: b}]",
+            },
+            {},
+        ),
         ({"group_vars/web.yml": JOBS}, {"pve_hosts": "pve1"}),
         ({"group_vars/all.yml": JOBS, "group_vars/pve.yml": JOBS, "group_vars/pve.yml.bak": JOBS}, {}),
     ],
@@ -101,6 +116,11 @@ def test_file_that_another_one_hides_is_refused(inventory, read, dropped, shown)
         ),
         ({"group_vars/pve/jobs.txt": JOBS}, "group_vars/pve/jobs.txt: ignored, because it ends in .txt"),
         ({"group_vars/pve.ym": JOBS}, "group_vars/pve.ym: ignored, because it ends in .ym"),
+        (
+            {"group_vars/pev.yml": JOBS, "site.yml": "- hosts: pev"},
+            "group_vars/pev.yml: ignored, because there is no group",
+        ),
+        ({"host_vars/pve11/a.yml": JOBS}, "host_vars/pve11: ignored, because there is no host"),
         ({"group_var/pve.yml": JOBS}, "group_var/: ignored (did you mean `group_vars`?)"),
         (
             {"group_vars/pve.yml": f"vars:\n  {JOBS}"},
@@ -110,12 +130,47 @@ def test_file_that_another_one_hides_is_refused(inventory, read, dropped, shown)
     ],
 )
 def test_other_ways_to_lose_a_setting(inventory, files, start):
+    (error,), warnings = inventory(files)
+    assert (warnings, error[: len(start)]) == ([], start)
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"group_vars/pev.yml": "colour: red\n# pve_security_hardening: true\n"},
+        {"group_vars/staging.yml": JOBS, "staging.yml": "staging: {hosts: {stage1: }}"},
+        {"host_vars/stage2.yml": JOBS, "staging": "[pve]\nstage[1:3]\n"},
+        {"group_vars/lab.yml": f"pve_cluster_name: lab\n{JOBS}", "group_vars/pve.yml": "pve_cluster_name: prod"},
+        {"group_vars/pve/jobs.yml": JOBS, "group_vars/pve/jobs.yml.1": JOBS},
+        {"group_var/pve.yml": "colour: red"},
+        {"hosts": "[pve]\npve1 ansible_host=192.0.2.11\n", "group_vars/all.yml": "pbs_server_repository: test"},
+    ],
+)
+def test_file_that_hides_nothing_from_this_cluster_causes_a_warning(inventory, files):
     errors, (warning,) = inventory(files)
-    assert (errors, warning[: len(start)]) == ([], start)
+    assert (errors, "ignored" in warning) == ([], True)
+
+
+def test_second_inventory_may_override_the_first(tmp_path):
+    for name, zone in (("base", "UTC"), ("local", "CET")):
+        (tmp_path / name).mkdir()
+        (tmp_path / name / f"{name}.ini").write_text(
+            f"[pve]\n{name} ansible_host=192.0.2.{len(name)}\n[pve:vars]\npve_cluster_name=a\npve_host_timezone={zone}\n"
+        )
+    found = judge(tmp_path).findings
+    assert [one.warning for one in found if one.path == "pve_host_timezone"] == [True]
+
+
+@pytest.mark.parametrize("key", [{"protected": True}, {"firewal": {"enable": True}}, {"kind": "vm"}])
+def test_default_that_reaches_no_guest(inventory, key):
+    (error,), _warnings = inventory(pve_guests=[GUEST], pve_guest_defaults=key)
+    assert error.startswith(f"pve1: pve_guest_defaults.{next(iter(key))}: ignored")
 
 
 def test_extra_variable_that_loses_its_end(inventory):
     assert inventory(extra={"_raw_params": "horse"})[1][0].startswith("-e: a word without = is ignored")
+    (error,), _warnings = inventory(extra={"pve_cluster_root_password": "correct", "_raw_params": "horse"})
+    assert error.startswith("-e: a word without = is ignored")
 
 
 @pytest.mark.parametrize(

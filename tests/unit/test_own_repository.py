@@ -64,7 +64,7 @@ def test_settings_that_do_not_arrive_are_reported(tmp_path):
         "hooks/own.yml needs the role `exporter`, which is not in roles_path",
     ]
     assert [one for one in expected if one not in warnings] == []
-    assert warnings.count("[WARNING]") == len(expected) - 1, warnings
+    assert (warnings.count("[WARNING]"), "Errors in the inventory: 2" in done.stdout + warnings) == (3, True), warnings
 
 
 @pytest.mark.parametrize("inventory", ["hosts", "job/hosts"])

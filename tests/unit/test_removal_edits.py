@@ -54,6 +54,12 @@ def test_three_nodes_with_ceph_need_a_waiver(inventory, tmp_path):
     assert judge(write(inventory, tmp_path)).errors == []
 
 
+def test_variables_of_the_node_have_to_go(inventory, tmp_path):
+    (tmp_path / "host_vars").mkdir()
+    (tmp_path / "host_vars/pve1.yml").write_text("pve_host_swappiness: 1")
+    assert any(edit.startswith("host_vars/pve1.yml: ignored") for edit in edits(inventory, tmp_path))
+
+
 def test_four_nodes_need_none(inventory, tmp_path):
     inventory["hosts"]["pve4"] = {"ansible_host": "192.0.2.14"}
     assert edits(inventory, tmp_path) == BASIC

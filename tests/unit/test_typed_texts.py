@@ -80,10 +80,10 @@ def test_a_list_in_place_of_a_name(ini, key):
     assert f"pve_guests[app].{key}: " in error
 
 
-def test_guest_defaults_without_effect_get_a_warning(ini):
+def test_guest_defaults_without_effect_are_refused(ini):
     verdict = ini(pve_guests=[VM], pve_guest_defaults={"preset": "windows-11", "memroy": "4G", "swap": 0, "cores": 2})
-    preset, typo = sorted((one for one in verdict.warnings if "pve_guest_defaults" in one), reverse=True)
-    assert verdict.errors == []
+    preset, typo = sorted((one for one in verdict.errors if "pve_guest_defaults" in one), reverse=True)
+    assert len(verdict.errors) == 2
     assert "pve_guest_defaults.preset: ignored" in preset
     assert "pve_guest_defaults.memroy: ignored" in typo
     assert "memory" in typo

@@ -77,11 +77,11 @@ def unknown(guest: Mapping[str, Any]) -> Iterator[Finding]:
 
 
 def ignored_defaults(defaults: Mapping[str, Any]) -> Iterator[Finding]:
-    """Warnings for the keys of C(pve_guest_defaults) that reach no guest."""
+    """Errors for the keys of C(pve_guest_defaults) that reach no guest."""
     known = {key for keys in VALID.values() for key in keys}
     for key in defaults:
         path = f"pve_guest_defaults.{key}"
         if key in ("kind", "preset"):
-            yield Finding(path, "ignored", "Set it for each guest in pve_guests", warning=True)
+            yield Finding(path, "ignored", "Set it for each guest in pve_guests")
         elif key not in known:
-            yield Finding(path, f"ignored, because the key is unknown{did_you_mean(key, sorted(known))}", warning=True)
+            yield Finding(path, f"ignored, because the key is unknown{did_you_mean(key, sorted(known))}")

@@ -62,7 +62,8 @@ def _list_errors(run: Run, variables: Mapping[str, Variables]) -> list[Finding]:
 
 
 def _describe(finding: Finding) -> str:
-    return str(Finding(finding.path, finding.problem, finding.hint)).rstrip(".")
+    """A finding without a variable is about a file, which it has in the place of a host."""
+    return str(Finding(finding.path or finding.host, finding.problem, finding.hint)).rstrip(".")
 
 
 def _list_waivers(host: Host, hosts: Collection[str], *, has_short_pool: bool) -> Iterator[str]:

@@ -17,7 +17,7 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
-from ...module_utils.core.findings import Finding, did_you_mean
+from ...module_utils.core.findings import Finding
 from ..common.findings import looks_secret
 from ..common.vault import decrypted
 from .ini import changed_texts, comments
@@ -34,7 +34,7 @@ _EXACT_TIMESTAMP = re.compile(r"\d{4}-\d\d-\d\d( \d\d:\d\d:\d\d([-+]\d\d:\d\d)?)
 # Of a ZFS dataset. Its value is any text.
 _USER_PROPERTY = re.compile(r"\.properties\..*:")
 _PERMISSIONS = re.compile(r"mode|mask|perm")
-_SUFFIXES = {"", ".yml", ".yaml", ".json"}
+SUFFIXES = {"", ".yml", ".yaml", ".json"}
 
 
 def ambiguous(
@@ -146,17 +146,6 @@ def _braces(root: yaml.Node | None) -> tuple[int, str] | None:
     return None
 
 
-def orphans(variables: Mapping[str, Mapping[str, Any]], groups: Iterable[str]) -> Iterator[Finding]:
-    """Files of variables for hosts and groups that do not exist, which Ansible ignores."""
-    for directory in directories(variables):
-        for folder, kind, known in (("group_vars", "group", list(groups)), ("host_vars", "host", list(variables))):
-            for file in sorted((directory / folder).glob("[!.]*")):
-                name = file.name if file.is_dir() else file.stem
-                if name not in known and (file.is_dir() or file.suffix in _SUFFIXES):
-                    problem = f"ignored, because there is no {kind} `{name}`{did_you_mean(name, known)}"
-                    yield Finding("", problem, host=f"{folder}/{file.name}", warning=True)
-
-
 def directories(variables: Mapping[str, Mapping[str, Any]]) -> list[Path]:
     return [
         Path(one)
@@ -167,7 +156,7 @@ def directories(variables: Mapping[str, Mapping[str, Any]]) -> list[Path]:
 def _files(directory: Path, inventories: Collection[Path]) -> set[Path]:
     found = {file for file in inventories if file.parent == directory}
     found |= {file for folder in ("group_vars", "host_vars") for file in (directory / folder).rglob("*")}
-    return {file for file in found if file.suffix in _SUFFIXES and file.is_file()}
+    return {file for file in found if file.suffix in SUFFIXES and file.is_file()}
 
 
 @cache

@@ -167,4 +167,4 @@ def unknown_variables(
         elif variable.startswith(tuple(prefixes)) and variable not in known:
             yield Finding(variable, f"unknown variable{proposal(variable, specs.options)}", host=name)
         elif variable not in known and (meant := variable.lower().replace("-", "_")) in specs.options:
-            yield Finding(variable, f"ignored (did you mean `{meant}`?)", host=name, warning=True)
+            yield Finding(variable, f"ignored (did you mean `{meant}`?)", host=name)

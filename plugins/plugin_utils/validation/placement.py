@@ -17,18 +17,16 @@ import yaml
 from ansible import constants
 from ansible.parsing.dataloader import DataLoader
 
-from ...module_utils.core.deprecated import VARIABLES
 from ...module_utils.core.findings import Finding
 from . import ini
 from .files import compose, directories, read_text
+from .lost_files import KNOWN, SPARE, has_ours
 from .raw import leaves
 from .values import SPECS
 
 Variables = Mapping[str, Mapping[str, Any]]
-_KNOWN = {*SPECS.options, *VARIABLES}
 _FOLDERS = ("group_vars", "host_vars")
 _EXTENSIONS = ("", *constants.YAML_FILENAME_EXTENSIONS)
-_SPARE = re.compile(r"^\.|~$|\.(bak|dist|example|md|off|old|orig|rej|sample|swp|disabled)$")
 # Backup servers, gateways and other machines read these, too
 _OF_ANY_HOST = re.compile(
     r"pve_(install|power|gather|preflight|base|alerts|security|network_confirm)_.*|pve_ceph_rgw_(?!users|buckets|remove).*"
@@ -41,15 +39,19 @@ _OF_INSTALLATION = re.compile(r"pve_host_(name|domain|timezone)|pve_networks|pve
 
 @dataclass(frozen=True)
 class Setting:
-    """A variable of the collection in a file. C(folder): group_vars or host_vars, by the kind of its C(owner)."""
+    """A variable of the collection in a file. C(folder): group_vars or host_vars, by the kind of its C(owner).
+
+    C(directory): that of its inventory.
+    """
 
     folder: str
     owner: str
     variable: str
     place: str
+    directory: Path
 
-    def ignored(self, reason: str, hint: str) -> Finding:
-        return Finding(self.variable, f"ignored, because {reason}", hint, self.place, warning=True)
+    def ignored(self, reason: str, hint: str, *, warning: bool = False) -> Finding:
+        return Finding(self.variable, f"ignored, because {reason}", hint, self.place, warning=warning)
 
 
 class Files:
@@ -63,7 +65,7 @@ class Files:
             if Path(name).is_file():
                 self._inventory(Path(name))
         for directory in directories(variables):
-            self.findings += _misnamed(directory)
+            self.findings += _misnamed(directory, loader)
             for folder, owners in zip(_FOLDERS, (groups, variables), strict=True):
                 present = [path.name for path in (directory / folder).glob("*")]
                 for owner in (one for one in owners if any(name.startswith(one) for name in present)):
@@ -74,43 +76,44 @@ class Files:
         root = compose(text)
         found = _in_groups(root) if isinstance(root, yaml.MappingNode) else ini.settings(text)
         for folder, owner, variable, line in found:
-            if variable in _KNOWN:
-                self.settings.append(Setting(folder, owner, variable, f"{file.name}, line {line}"))
+            if variable in KNOWN:
+                self.settings.append(Setting(folder, owner, variable, f"{file.name}, line {line}", file.parent))
 
     def _owner(self, directory: Path, folder: str, owner: str) -> None:
         base = directory / folder
         read = [Path(name) for name in self.loader.find_vars_files(str(base), owner)]
         for file in read:
-            self._variables(folder, owner, file, str(file.relative_to(directory)))
+            self._variables(folder, owner, file, directory)
         # Ansible takes the first of these that exists
         candidates = [path for one in _EXTENSIONS if (path := base / f"{owner}{one}").exists()]
         for path in candidates[1:]:
             shown = f"{folder}/{candidates[0].name}{'/' * candidates[0].is_dir()}"
             hint = f"Move it into {shown}" if shown.endswith("/") else "Merge the two"
             problem = f"ignored, because Ansible only reads {shown}"
-            self.findings.append(Finding("", problem, hint, f"{folder}/{path.name}", warning=not self._has_ours(path)))
+            self.findings.append(
+                Finding("", problem, hint, f"{folder}/{path.name}", warning=not has_ours(path, self.loader))
+            )
         others = [path for path in base.iterdir() if path.stem == owner] + list((base / owner).rglob("*"))
         for path in sorted(one for one in others if one.suffix not in _EXTENSIONS and one not in read):
-            spare = any(map(_SPARE.search, path.relative_to(base).parts))
-            if path.name != owner and not spare and self._has_ours(path):
+            spare = any(map(SPARE.search, path.relative_to(base).parts))
+            if path.is_file() and path.name != owner and not spare and has_ours(path, self.loader):
                 problem, place = f"ignored, because it ends in {path.suffix}", str(path.relative_to(directory))
-                self.findings.append(Finding("", problem, "Rename it to end in .yml", place, warning=True))
+                # such as guests.yml.1
+                is_copy = path.with_suffix("") in read
+                self.findings.append(Finding("", problem, "Rename it to end in .yml", place, warning=is_copy))
 
-    def _has_ours(self, path: Path) -> bool:
-        text = read_text(path, self.loader) if path.is_file() else ""
-        return bool(_KNOWN & set(re.findall(r"""(?m)^[\s{"']*(\w+)["']?\s*[:=]""", text)))
-
-    def _variables(self, folder: str, owner: str, file: Path, name: str) -> None:
+    def _variables(self, folder: str, owner: str, file: Path, directory: Path) -> None:
+        name = file.relative_to(directory)
         for key, line, value in _pairs(compose(read_text(file, self.loader))):
-            if key in _KNOWN:
-                self.settings.append(Setting(folder, owner, key, f"{name}, line {line}"))
+            if key in KNOWN:
+                self.settings.append(Setting(folder, owner, key, f"{name}, line {line}", directory))
             elif key in ("vars", "all", owner):
                 self.findings += [
-                    Setting(folder, owner, inner, f"{name}, line {number}").ignored(
+                    Setting(folder, owner, inner, f"{name}, line {number}", directory).ignored(
                         f"it is indented below `{key}`", "This file takes variables at its top level"
                     )
                     for inner, number, _value in _pairs(value)
-                    if inner in _KNOWN
+                    if inner in KNOWN
                 ]
 
 
@@ -136,11 +139,14 @@ def _in_groups(root: yaml.Node) -> Iterator[tuple[str, str, str, int]]:
                     left.append(value)
 
 
-def _misnamed(directory: Path) -> Iterator[Finding]:
+def _misnamed(directory: Path, loader: DataLoader) -> Iterator[Finding]:
     for path in sorted(directory.glob("*")):
         near = difflib.get_close_matches(path.name.lower(), _FOLDERS, 1, 0.88)
         if near and path.name not in _FOLDERS and path.is_dir():
-            yield Finding("", f"ignored (did you mean `{near[0]}`?)", host=f"{path.name}/", warning=True)
+            # such as group_vars2
+            is_copy = path.name.startswith(near[0]) and (directory / near[0]).is_dir()
+            is_lost = not is_copy and has_ours(path, loader)
+            yield Finding("", f"ignored (did you mean `{near[0]}`?)", host=f"{path.name}/", warning=not is_lost)
 
 
 def replaced(settings: Sequence[Setting]) -> Iterator[Finding]:
@@ -153,7 +159,9 @@ def replaced(settings: Sequence[Setting]) -> Iterator[Finding]:
         )
         # a key that one file has twice is an error of its own
         if winner.place.rpartition(",")[0] != one.place.rpartition(",")[0] and not merged:
-            yield one.ignored(f"{winner.place} sets it, too", "Merge the two")
+            # a second -i is there to override the first
+            is_layered = winner.directory != one.directory
+            yield one.ignored(f"{winner.place} sets it, too", "Merge the two", warning=is_layered)
 
 
 def unused(
@@ -177,7 +185,9 @@ def unused(
         for_servers = "pbs_server_" + one.variable.split("_", 2)[-1]
         if group == "pve" and for_servers in SPECS.options and set(hosts) & set(readers.get("pbs", ())):
             problem, hint = "backup servers do not read it", f"Rename it to {for_servers}"
-        yield one.ignored(problem, hint)
+        # it is in the right place for hosts that are still to come
+        is_waiting = one.folder == "group_vars" and one.owner in ("all", group)
+        yield one.ignored(problem, hint, warning=is_waiting)
 
 
 def _serves(variable: str, own: Mapping[str, Any]) -> bool:

@@ -20,6 +20,7 @@ from ..common import awx, project
 from . import pinning
 from .files import compose, directories, read_text
 from .inventory import unknown_variables
+from .lost_files import KNOWN, is_of_another_inventory
 from .values import SPECS, Values, without_secrets
 
 Variables = Mapping[str, Mapping[str, Any]]
@@ -40,11 +41,21 @@ def beside_playbooks(variables: Variables, groups: Collection[str], loader: Data
             base = directory / folder
             if not base.is_dir() or base.resolve() in [(one / folder).resolve() for one in read]:
                 continue
-            for file in (name for owner in owners for name in loader.find_vars_files(str(base), str(owner))):
+            for owner, file in _list_files(base, owners, loader):
                 names = _names(Path(file), loader)
-                if names if certain else names - arrived:
+                lost = names if certain else names - arrived
+                if lost:
+                    # the directory may have an inventory of its own
+                    is_shared = is_of_another_inventory(owner, directory, variables, loader)
+                    is_harmless = KNOWN.isdisjoint(lost) or is_shared
                     problem = "ignored by the playbooks of the collection, also where yours import them"
-                    yield Finding("", problem, f"Move it to {folder}/ beside the inventory", file, warning=True)
+                    yield Finding("", problem, f"Move it to {folder}/ beside the inventory", file, warning=is_harmless)
+
+
+def _list_files(base: Path, owners: Collection[str], loader: DataLoader) -> Iterator[tuple[str, str]]:
+    for owner in map(str, owners):
+        for file in loader.find_vars_files(str(base), owner):
+            yield owner, file
 
 
 def _names(file: Path, loader: DataLoader) -> set[str]:

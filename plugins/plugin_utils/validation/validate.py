@@ -11,14 +11,16 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ansible.parsing.splitter import parse_kv
+
 from ...module_utils.core.deprecated import VARIABLES
 from ...module_utils.core.findings import Finding, did_you_mean
 from ...module_utils.core.grouping import grouped
 from ..common import ip
 from ..common.findings import sentences
 from ..preflight.limits import Rules
-from . import design, placement, renamed, resources, surroundings
-from .files import ambiguous, orphans
+from . import design, lost_files, placement, renamed, resources, surroundings
+from .files import ambiguous
 from .inventory import Inventory, Reader, unknown_variables
 from .rules import (
     absent,
@@ -130,7 +132,7 @@ def validate(source: Source) -> Verdict:
         *_misplaced(source),
         *_outside(source),
         *_cached(source),
-        *orphans(source.variables, source.groups),
+        *lost_files.orphans(source.variables, source.groups, source.loader),
         *_without_effect(source),
         *_imported(source),
         *controller_files.password_lookups(source.variables),
@@ -255,7 +257,18 @@ def _without_effect(source: Source) -> Iterator[Finding]:
         yield from placement.unused(files.settings, source.variables, source.groups, _readers(source))
     if "_raw_params" in source.extra:
         problem = "a word without = is ignored, so a value with a space loses its end"
-        yield Finding("", problem, """Write -e "NAME='A B'" or use JSON""", "-e", warning=True)
+        hint = """Write -e "NAME='A B'" or use JSON"""
+        yield Finding("", problem, hint, "-e", warning=lost_files.KNOWN.isdisjoint(_list_cut_names(source)))
+
+
+def _list_cut_names(source: Source) -> Iterator[str]:
+    """Yield the names in those arguments of C(-e) that have a word without C(=), and these words."""
+    if not source.arguments:
+        yield from source.extra
+    for argument in source.arguments:
+        pairs = {} if argument.startswith(("@", "{", "[")) else parse_kv(argument)
+        if "_raw_params" in pairs:
+            yield from (*pairs, *pairs["_raw_params"].split())
 
 
 def _imported(source: Source) -> Iterator[Finding]:
@@ -267,15 +280,26 @@ def _imported(source: Source) -> Iterator[Finding]:
 def _readers(source: Source) -> dict[str, set[str]]:
     """An inventory may hold further clusters, which other runs select with -e."""
     everyone, servers = set(source.variables), set(source.groups.get("pbs", ()))
-    clusters = {name: own.get("pve_cluster_name") for name, own in source.variables.items()}
+    clusters = {name: _evaluate(source, name, "pve_cluster_name") for name in source.variables}
     ours = [None, *(clusters[name] for name in source.hosts)]
-    nodes = {*source.hosts, *source.groups.get("pve", ()), *(name for name in clusters if clusters[name] not in ours)}
-    # _outside reports those with datastores
-    stores = {name for name, own in source.variables.items() if f"{SERVER}_datastores" in own}
-    return {
-        "pve": nodes if source.pattern == "pve" else nodes | (everyone - servers),
-        "pbs": everyone if "pbs_hosts" in source.extra else servers | stores,
-    }
+    foreign = {name for name in clusters if clusters[name] not in ours}
+    if source.pattern != "pve":
+        return {"pve": {*source.hosts, *source.groups.get("pve", ()), *foreign, *(everyone - servers)}, "pbs": everyone}
+    servers |= foreign
+    # a run with -e pbs_hosts may manage them. _outside warns of that.
+    for name in (*source.hosts[:1], *foreign):
+        storages = _evaluate(source, name, "pve_backup_storages")
+        for storage in storages if isinstance(storages, list) else ():
+            servers.add(str(storage.get("host")) if isinstance(storage, dict) else "")
+    return {"pve": {*source.hosts, *foreign}, "pbs": everyone if "pbs_hosts" in source.extra else servers}
+
+
+def _evaluate(source: Source, host: str, variable: str) -> object:
+    """Return None if the host lacks the variable, or if it cannot be read."""
+    own = source.variables[host]
+    if variable not in own:
+        return None
+    return Values(host, {**_common(source), **own}, source.loader).read(variable).value
 
 
 def preflight(inventory: Inventory) -> Iterator[Finding]:
