@@ -14,6 +14,7 @@ secret, and an approval covers only that secret. The digits are too few to confi
 from __future__ import annotations
 
 import hashlib
+import json
 import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
@@ -22,6 +23,8 @@ Mask = Callable[[str], str]
 
 STARS = "********"
 _MASK = r"\*{8}|\(secret:[0-9a-f]{4}\)"
+_MASKED = re.compile(rf"{_MASK}|\((?:secret|set|unknown)\)|VALUE_SPECIFIED_IN_NO_LOG_PARAMETER")
+BODY_KEY = "body"
 _URL_KEY = re.compile(r"(?:^|[_-])(?:ur[il]|proxy)$|^(?:server|directory)$")
 _HEADER_KEY = re.compile(r"^(?!before_|after_)(?:[a-z]+_)?headers?$")
 _PUBLIC_HEADERS = ("accept", "content-type", "markdown", "priority", "tags", "title", "user-agent")
@@ -35,6 +38,8 @@ _URL = re.compile(
     r"(?P<host>[^/?]*)(?:/(?P<path>[^?]*))?(?:\?(?P<query>.*))?"
 )
 _TEMPLATE = re.compile(r"\{\{.*?\}\}+")
+# In JSON, and in a form
+_FIELD_NAME = re.compile(r'"[A-Za-z_]{1,24}"\s*:|(?:^|&)[A-Za-z_]{1,24}=')
 _PLAIN_WORD = re.compile(r"[A-Za-z][a-z]{0,11}")
 
 
@@ -136,6 +141,8 @@ def _mask_option(key: object, value: object, mask: Mask, *, webhook: bool) -> ob
         return _mask_headers(value, mask)
     if is_url_key(key) and isinstance(value, str):
         return mask_url(value, mask, with_path=webhook)
+    if key == BODY_KEY:
+        return _mask_body(value, mask)
     if key == "url" and webhook:
         return mask(str(value))
     return mask_values(value, mask)
@@ -156,8 +163,18 @@ def _mask_headers(headers: object, mask: Mask) -> object:
     return shown
 
 
+def _mask_body(body: object, mask: Mask) -> object:
+    """The names of its fields are no secrets, but any literal value may be one."""
+    text = body if isinstance(body, str) else json.dumps(body, default=str)
+    if _MASKED.fullmatch(text):
+        return body
+    has_literal_template = any(re.search(r"""['"]""", template) for template in _TEMPLATE.findall(text))
+    values = _FIELD_NAME.sub(" ", text)
+    return body if _is_public(values, text) and not has_literal_template else mask(text)
+
+
 def _mask_part(part: str, mask: Mask, whole: str = "") -> str:
-    if re.fullmatch(rf"{_MASK}|\((?:secret|set|unknown)\)|VALUE_SPECIFIED_IN_NO_LOG_PARAMETER", part):
+    if _MASKED.fullmatch(part):
         return part
     return part if _is_public(part, whole or part) else mask(part)
 

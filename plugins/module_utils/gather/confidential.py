@@ -10,7 +10,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ..core.url_secrets import is_header_key, is_url_key, mask_values
+from ..core.url_secrets import BODY_KEY, is_header_key, is_url_key, mask_values
 
 REASON = "a URL or a header may contain a password or a token"
 _SECRET_IN_NOTES = re.compile(r"(?i)://[^/\s@]*:[^/\s]*@|://\S*[?&][\w.-]*(?:token|key|sig|pass|secret|auth)[\w.-]*=")
@@ -21,7 +21,7 @@ def find_options(item: Mapping[Any, Any]) -> list[str]:
     masked = mask_values(item)
     found = []
     for key, value in item.items():
-        if is_url_key(key) or is_header_key(key):
+        if is_url_key(key) or is_header_key(key) or key == BODY_KEY:
             if masked[key] != value:
                 found.append(key)
         elif _SECRET_IN_NOTES.search(str(value)):

@@ -348,3 +348,22 @@ def test_values_without_secrets_stay_readable(value):
 def test_only_a_comment_with_a_clear_secret_is_left_out_of_an_inventory():
     item = {"comment": "https://wiki.invalid/?page=7", "description": "See https://me:word@wiki.invalid"}
     assert confidential.find_options(item) == ["description"]
+
+
+@pytest.mark.parametrize(
+    ("body", "is_secret"),
+    [
+        ('{"token": "azGDORePK8gMaC0Q", "message": {{ json message }} }', True),
+        ("token=hunter&message={{ url-encode message }}", True),
+        ('{"routing_key": {{ json "azGDORePK8gMaC0Q" }} }', True),
+        ({"key": "azGDORePK8gMaC0Q"}, True),
+        ('{"content": {{ json title }} }', False),
+        ('{"token": "{{ secrets.token }}", "action": "trigger"}', False),
+        ("{{ message }}", False),
+    ],
+)
+def test_body_of_a_webhook_is_masked_like_its_url(body, is_secret):
+    shown = url_secrets.mask_values({"body": body})
+    assert bool(re.fullmatch(r"\(secret:\w{4}\)", str(shown["body"]))) is is_secret
+    assert url_secrets.mask_values(shown) == shown
+    assert confidential.find_options({"body": body}) == ["body"] * is_secret
