@@ -23,6 +23,7 @@ ONLY_FOR_REFERENCES = (
     *VARIABLES,
     *VARIABLES.values(),
     *("pbs_server_packages", "pve_ceph_release", "pve_ha_watchdog", "pve_host_packages"),
+    *("pve_base_guests", "pve_host_repository", "pbs_server_repository", "pve_ceph_repository"),
     *("pve_ceph_crush_rules", "pve_ceph_pools", "pve_ceph_filesystems", "pve_ceph_rgw_users", "pve_ceph_rgw_buckets"),
     *("pve_guests", "pve_guest_vms", "pve_guest_containers"),
     *("pve_guest_images", "pve_guest_snippets", "pve_guest_firewalls"),

@@ -62,7 +62,7 @@ PHASE = Phase("backup_server", hosts="servers", asks=_questions)
 
 
 def _unfinished(host: Host) -> bool:
-    return bool(not host.node["packages"][_PACKAGE] or host.node["unfinished"]["backup_server"])
+    return not PBS.is_installed(host.node)
 
 
 def _recovering(host: Host) -> bool:
@@ -144,7 +144,7 @@ def name(host: Host) -> Work:
 @PHASE.decision
 def key_first(host: Host) -> bool:
     """The enterprise repository requires a subscription."""
-    enterprise = host.values["pbs_server_repository"] == "enterprise"
+    enterprise = PBS.repository(host) == "enterprise"
     return enterprise and "pbs_server_subscription_key" in host.values and not _unfinished(host)
 
 
@@ -373,3 +373,8 @@ def configuration(host: Host) -> Work:
 def subscription(host: Host) -> Work:
     if "pbs_server_subscription_key" in host.values and not key_first(host):
         yield Call(host.values.pick(key="pbs_server_subscription_key"))
+
+
+@PHASE.step("apt_repositories", part_of="backup_server.install", checkable=False)
+def subscribed_repositories(host: Host) -> Work:
+    return PBS.switch_to_subscription(host)

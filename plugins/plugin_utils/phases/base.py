@@ -15,6 +15,8 @@ from . import machines
 from .context import Data, Host, node_of
 from .model import Call, Phase, Problem, Work
 
+_LOGIN = ("proxy_username", "proxy_password")
+
 
 def options(host: Host) -> Data:
     """Empty if the inventory sets neither."""
@@ -26,8 +28,10 @@ PHASE = Phase("base", hosts="machines", applies=machines.wanted(options))
 
 
 def of_guest(host: Host) -> Data:
-    """A guest of the cluster gets those of the first node."""
+    """A guest of the cluster gets those of the first node. Its users can read the login at the proxy, and so can its clones."""
     source = host.run.host(host.run.in_order(host.run.nodes)[0]) if host.run.nodes else host
+    if "pve_base_guests" not in source.values:
+        return {name: value for name, value in options(source).items() if name not in _LOGIN}
     return options(source) if source.values["pve_base_guests"] else {}
 
 

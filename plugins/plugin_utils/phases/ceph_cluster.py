@@ -55,7 +55,7 @@ def _layout(host: Host) -> Layout:
         networks=Networks.choose(
             values.get("pve_ceph_network"), values.get("pve_ceph_cluster_network"), values.get("pve_networks", {})
         ),
-        source=Source(values.get("pve_ceph_release"), values.get("pve_ceph_repository"), _deciding_url(host, known)),
+        source=Source(values.get("pve_ceph_release"), component(host), _deciding_url(host, known)),
         leaving=Daemons(**{kind: values[f"pve_ceph_{kind}_remove"] for kind in KINDS}),
         osds={one.name: one.values["pve_ceph_osds"] for one in present},
         leaving_osds={one.name: one.values["pve_ceph_osds_remove"] for one in present},
@@ -91,19 +91,32 @@ def _deciding_url(host: Host, known: Mapping[str, NodeInfo]) -> str | None:
     return given
 
 
-def url(host: Host, name: str) -> str:
-    official = debian.official_url(host.values["pve_ceph_repository"], f"ceph-{name}")
+def component(host: Host, satellite: str = "") -> str:
+    """Unless the inventory chooses a repository, Ceph follows the node. A satellite has no subscription."""
+    if chosen := host.values.get("pve_ceph_repository"):
+        return str(chosen)
+    if "pve_host_repository" not in host.values and (satellite or "pve_ceph_repository_url" in host.values):
+        return "no-subscription"
+    if debian.PVE.follows_key(host) and not host.node.get("enterprise"):
+        # this run may have installed the node, and set its key since
+        return "enterprise"
+    of_node = debian.PVE.repository(host)
+    return "manual" if of_node == "none" else of_node
+
+
+def url(host: Host, name: str, satellite: str = "") -> str:
+    official = debian.official_url(component(host, satellite), f"ceph-{name}")
     return str(host.values.assuming(pve_ceph_release=name).get("pve_ceph_repository_url", official))
 
 
 def repository(host: Host, name: str, satellite: str = "") -> Work:
     """For the release C(name). On a node, the phase host has installed the keyring."""
-    component = host.values["pve_ceph_repository"]
-    if name and component != "manual":
+    chosen = component(host, satellite)
+    if name and chosen != "manual":
         suite = nodes(host)[satellite or host.name]["debian"]["release"]
         keyring = debian.PVE.keyring(host, suite or "", download=bool(satellite))
         keyring |= {} if satellite else host.values.pick(signed_by="pve_ceph_keyring")
-        source = {"name": "ceph", "uri": url(host, name), "suite": suite, "components": [component], **keyring}
+        source = {"name": "ceph", "uri": url(host, name, satellite), "suite": suite, "components": [chosen], **keyring}
         yield Call({"config": [source], "disable": ["/debian/ceph-"]}, on=satellite)
 
 

@@ -66,7 +66,7 @@ def check(host: Host) -> Work:
 
 @PHASE.step("ceph_upgrade", reads=True)
 def survey(host: Host) -> Work:
-    manual = host.values["pve_ceph_repository"] == "manual"
+    manual = ceph_cluster.component(host) == "manual"
     yield _call(host, **({} if manual else {"repository_url": ceph_cluster.url(host, host.values["pve_ceph_release"])}))
 
 

@@ -12,6 +12,8 @@ from typing import Any, Literal
 
 from ...module_utils.core.effects import Change
 from ...module_utils.node import kernel_pin, networking_repair, secure_boot
+from ...module_utils.node.answer import NodeInfo
+from ...module_utils.node.enterprise import LAPSED, MIRROR
 from ..host.findings import Candidate, host_problems
 from .context import Data, Host
 from .model import Call, Problem, Work
@@ -64,8 +66,32 @@ class Product:
     def value(self, host: Host, name: str) -> Any:
         return host.values.get(f"{self.role}_{name}")
 
-    def url(self, host: Host) -> str:
-        repository = self.value(host, "repository")
+    def follows_key(self, host: Host) -> bool:
+        """Return whether the subscription key chooses the repository. A mirror may lack the one for subscribers."""
+        is_chosen = self.value(host, "repository") or self.value(host, "repository_url")
+        return bool(self.value(host, "subscription_key")) and not is_chosen
+
+    def repository(self, host: Host) -> str:
+        """Return the one that the inventory chooses, or else the one that the host is entitled to."""
+        if chosen := self.value(host, "repository"):
+            return str(chosen)
+        present = host.node.get("enterprise", {}).get(self.short)
+        if present == MIRROR:
+            return "enterprise" if self.value(host, "repository_url") else "none"
+        if present == LAPSED:
+            return "no-subscription"
+        if present and not self.value(host, "repository_url"):
+            return "enterprise"
+        return "enterprise" if self.follows_key(host) and self.is_installed(host.node) else "no-subscription"
+
+    def is_installed(self, node: NodeInfo) -> bool:
+        """Only then can it have a subscription."""
+        if self.short == "pve":
+            return bool(node["proxmox"]["installed"] and not node["unfinished"]["install"])
+        return bool(node["packages"]["proxmox-backup-server"] and not node["unfinished"]["backup_server"])
+
+    def url(self, host: Host, repository: str = "") -> str:
+        repository = repository or self.repository(host)
         official = "" if repository == "none" else official_url(repository, self.short)
         return str(self.value(host, "repository_url") or official)
 
@@ -91,19 +117,31 @@ class Product:
         }
         return {"signed_by": MIRROR_KEYRING if mirror else release.keyring, **(where if download else {})}
 
-    def sources(self, host: Host, *, installed: bool) -> dict[str, Any]:
+    def sources(self, host: Host, *, installed: bool, repository: str = "") -> dict[str, Any]:
         """Options of apt_repositories, which disable all other repositories of the product. Empty if it manages none."""
-        suite, repository, short = host.node["debian"]["release"], self.value(host, "repository"), self.short
+        suite, repository, short = host.node["debian"]["release"], repository or self.repository(host), self.short
         if repository == "none" or suite not in RELEASES:
             return {}
         component = short + (RELEASES[suite].test if repository == "test" else f"-{repository}")
         keyring = self.keyring(host, suite, download=bool(self.value(host, "keyring_url")) or not installed)
         return {
             "config": [
-                {"name": self.source, "uri": self.url(host), "suite": suite, "components": [component], **keyring}
+                {
+                    "name": self.source,
+                    "uri": self.url(host, repository),
+                    "suite": suite,
+                    "components": [component],
+                    **keyring,
+                }
             ],
             "disable": [rf"\b({short}-enterprise|{short}-no-subscription|{short}-test|{short}test)\b"],
         }
+
+    def switch_to_subscription(self, host: Host) -> Work:
+        """For a host that this run has installed from the public repository, and has now given its key."""
+        is_due = self.follows_key(host) and not self.is_installed(host.node)
+        if is_due and (found := self.sources(host, installed=True, repository="enterprise")):
+            yield Call(found, ())
 
 
 PVE, PBS = Product("pve_host", "pve", "proxmox"), Product("pbs_server", "pbs", "proxmox-backup")

@@ -56,7 +56,7 @@ def _tools(host: Host) -> list[str]:
 def _microcode(host: Host) -> list[str]:
     """VMs use that of their host."""
     cpu = host.node["cpu"]
-    wanted = host.values["pve_host_microcode"] and host.values["pve_host_repository"] != "none"
+    wanted = host.values["pve_host_microcode"] and PVE.repository(host) != "none"
     physical = not (cpu["virtual"] or host.node["container"])
     return [_MICROCODE[cpu["vendor"]]] if wanted and physical and cpu["vendor"] in _MICROCODE else []
 
@@ -73,7 +73,7 @@ def _proxy(host: Host) -> Work:
 
 
 def unfinished(host: Host) -> bool:
-    return bool(not host.node["proxmox"]["installed"] or host.node["unfinished"]["install"])
+    return not PVE.is_installed(host.node)
 
 
 def may_reboot(host: Host) -> bool:
@@ -83,14 +83,14 @@ def may_reboot(host: Host) -> bool:
 
 def _key_first(host: Host) -> bool:
     """The enterprise repository requires a subscription."""
-    enterprise = host.values["pve_host_repository"] == "enterprise"
+    enterprise = PVE.repository(host) == "enterprise"
     return enterprise and "pve_host_subscription_key" in host.values and not unfinished(host)
 
 
 def _sources(host: Host, *, installed: bool) -> Data:
     found = PVE.sources(host, installed=installed)
     # a node with Ceph keeps the repository that Ceph is updated from
-    if found and host.values["pve_host_repository"] != "enterprise" and not host.node["packages"]["ceph-base"]:
+    if found and PVE.repository(host) != "enterprise" and not host.node["packages"]["ceph-base"]:
         found["disable"].append(r"^https://enterprise\.proxmox\.com/debian/ceph-")
     firmware = {
         "debian": ["non-free-firmware"] if _microcode(host) else [],
@@ -222,6 +222,11 @@ def proxy(host: Host) -> Work:
 def subscription(host: Host) -> Work:
     if "pve_host_subscription_key" in host.values and not _key_first(host):
         yield Call(host.values.pick(key="pve_host_subscription_key"))
+
+
+@PHASE.step("apt_repositories", part_of="host.install", checkable=False)
+def subscribed_repositories(host: Host) -> Work:
+    return PVE.switch_to_subscription(host)
 
 
 @PHASE.step("node_settings", leaf=True)

@@ -2,7 +2,6 @@
 pbs_server_name: "{{ inventory_hostname_short }}"
 pbs_server_domain: "{{ inventory_hostname.split('.', 1)[1] | default('') }}"
 pbs_server_address: "{{ ansible_host | default(inventory_hostname) }}"
-pbs_server_repository: no-subscription
 pbs_server_upgrade: true
 pbs_server_upgrade_accept: []
 pbs_server_interfaces: []
@@ -19,5 +18,6 @@ pbs_server_datasets_remove: []
 pbs_server_mounts: []
 pbs_server_datastores_remove: []
 pbs_server_state: merged
-# Only for inventories that refer to a default of an earlier release. The role takes this value as not set.
+# Only for inventories that refer to a default of an earlier release. The role takes these values as not set.
 pbs_server_packages: "{{ __pve_unset | default(['chrony']) }}"
+pbs_server_repository: "{{ __pve_unset | default('no-subscription') }}"

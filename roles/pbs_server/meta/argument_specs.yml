@@ -20,10 +20,10 @@ argument_specs:
       pbs_server_repository:
         type: str
         choices: [no-subscription, enterprise, test, none]
-        default: no-subscription
         description: >-
           Package repository to enable. Other Proxmox Backup Server repositories are disabled. V(none) leaves the APT sources
-          alone.
+          alone. If it is not set, a server keeps a working enterprise repository, and gets that with
+          C(pbs_server_subscription_key). Others get V(no-subscription).
       pbs_server_repository_url:
         type: str
         description: Repository URL of a mirror. Defaults to the official repository.

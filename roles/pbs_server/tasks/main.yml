@@ -55,6 +55,9 @@
   baremetal.proxmox.step: {name: backup_server.subscription}
   no_log: true
 
+- name: Switch to the enterprise repository after the installation
+  baremetal.proxmox.step: {name: backup_server.subscribed_repositories}
+
 - name: Install or order the certificate
   baremetal.proxmox.step: {name: server_certificate.certificate}
   register: __pve_server_certificate_certificate

@@ -28,5 +28,6 @@ argument_specs:
         description: PEM certificates of the authorities to trust. A certificate that is no longer listed is removed.
       pve_base_guests:
         type: bool
-        default: true
-        description: Also apply these settings to the guests in which the collection installs packages.
+        description: >-
+          Whether the guests in which the collection installs packages get these settings. If it is not set, they get all but
+          the login at the proxy.

@@ -6,8 +6,6 @@ pve_ceph_mds: []
 pve_ceph_mons_remove: []
 pve_ceph_mgrs_remove: []
 pve_ceph_mds_remove: []
-pve_ceph_repository: >-
-  {{ 'manual' if pve_host_repository | default('') == 'none' else pve_host_repository | default('no-subscription') }}
 pve_ceph_osds: []
 pve_ceph_osds_remove: []
 pve_ceph_osds_timeout: 900
@@ -32,3 +30,5 @@ pve_ceph_filesystems: "{{ __pve_unset | default([]) }}"
 pve_ceph_rgw_users: "{{ __pve_unset | default([]) }}"
 pve_ceph_rgw_buckets: "{{ __pve_unset | default([]) }}"
 pve_ceph_settings: "{{ pve_ceph_config | default([]) }}"
+pve_ceph_repository: >-
+  {{ 'manual' if pve_host_repository | default('') == 'none' else pve_host_repository | default('no-subscription') }}

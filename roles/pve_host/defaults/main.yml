@@ -3,9 +3,9 @@ pve_host_name: "{{ inventory_hostname_short }}"
 pve_host_domain: "{{ inventory_hostname.split('.', 1)[1] | default('') }}"
 pve_host_address: "{{ ansible_host | default(inventory_hostname) }}"
 pve_host_cluster_name: "{{ pve_cluster_name | default('') }}"
-pve_host_repository: no-subscription
 pve_host_microcode: true
 pve_host_reboot: fresh
 pve_host_reboot_timeout: 900
-# Only for inventories that refer to a default of an earlier release. The role takes this value as not set.
+# Only for inventories that refer to a default of an earlier release. The role takes these values as not set.
 pve_host_packages: "{{ __pve_unset | default(['postfix', 'open-iscsi', 'chrony']) }}"
+pve_host_repository: "{{ __pve_unset | default('no-subscription') }}"

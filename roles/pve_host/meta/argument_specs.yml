@@ -25,9 +25,10 @@ argument_specs:
       pve_host_repository:
         type: str
         choices: [no-subscription, enterprise, test, none]
-        default: no-subscription
         description: >-
           Package repository to enable. Other Proxmox VE repositories are disabled. V(none) leaves the APT sources alone.
+          If it is not set, a node keeps a working enterprise repository, and gets that with C(pve_host_subscription_key). Others
+          get V(no-subscription).
       pve_host_repository_url:
         type: str
         description: Repository URL of a mirror. Defaults to the official repository.

@@ -46,3 +46,6 @@
 - name: Set the subscription key
   baremetal.proxmox.step: {name: host.subscription}
   no_log: true
+
+- name: Switch to the enterprise repository after the installation
+  baremetal.proxmox.step: {name: host.subscribed_repositories}
