@@ -20,7 +20,8 @@ extends_documentation_fragment:
   - baremetal.proxmox.ceph
   - baremetal.proxmox.resource
 notes:
-  - Settings in C(/etc/pve/ceph.conf) take precedence over the database. The module does not read that file.
+  - Settings in C(/etc/pve/ceph.conf) take precedence over the database, so the module refuses to set a value that this
+    file overrides.
   - 'O(state=overridden) keeps what Ceph and Proxmox set themselves: measured OSD capacities (C(osd_mclock_max_capacity_iops_*)),
     settings of manager modules (C(mgr/*)) and C(auth_allow_insecure_global_id_reclaim).'
   - C(mon_osd_nearfull_ratio), C(mon_osd_backfillfull_ratio) and C(mon_osd_full_ratio) are set in the OSD map, and need

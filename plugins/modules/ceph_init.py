@@ -36,9 +36,7 @@ options:
     description: Network for replication between OSDs. The default is O(network).
     type: str
   size:
-    description:
-      - Default number of copies in new pools, 3 unless set.
-      - Used only when Ceph is initialized. A different value in an existing configuration is a warning.
+    description: Default number of copies in new pools, 3 unless set.
     type: int
   min_size:
     description: Default number of copies that a new pool needs to accept writes, 2 unless set.

@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from example_secrets import SECRETS
 from validate_in_process import judge
 
 WWN = "600144f028f88a0000005037a95d0001"
@@ -80,7 +81,10 @@ def test_pull_job_above_the_namespace_of_a_cluster(verdict, more, warned):
 def test_site_without_guests_and_backup_jobs_validates(example):
     """How a cluster is built for a restore by hand."""
     skipped = [f"--skip-tags={tag}" for tag in ("guest", "access", "datacenter", "ha", "verify")]
-    assert judge(Path(__file__).parents[2] / "inventories" / example, {"pve_backup_jobs": []}, skipped).errors == []
+    assert (
+        judge(Path(__file__).parents[2] / "inventories" / example, SECRETS | {"pve_backup_jobs": []}, skipped).errors
+        == []
+    )
 
 
 SHARED = {"name": "guests", "wwid": f"3{WWN}"}
@@ -177,5 +181,5 @@ def test_a_backup_server_has_its_own_datasets_and_a_special_device(verdict):
     special, dataset = sorted(verdict(pbs1=wrong).errors, reverse=True)
     assert "special: expected 2 disks" in special and "pbs_server_datasets[" in dataset
     found = verdict(pve1={"pve_storage_datasets": datasets}, pbs1={"pve_storage_datasets": datasets})
-    (advice,) = [one for one in found.warnings if "pve_storage_datasets" in one]
+    (advice,) = [one for one in found.errors if "pve_storage_datasets" in one]
     assert "Rename it to pbs_server_datasets" in advice and "group `pve`" not in advice

@@ -16,7 +16,7 @@ from ..core.wait import Deadline
 from ..node import ceph_releases as releases
 from ..node.apt_sources import Sources
 from ..node.machine import Machine, NotMounted, require_root
-from . import conf, connection
+from . import conf, connection, overrides
 from .connection import Ceph, CephError
 from .daemon_states import RUNNING, addresses_of, managers, metadata_servers
 from .health import checks
@@ -254,6 +254,8 @@ def read(machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
     if ceph is not None:
         try:
             found |= cluster(ceph)
+            if overridden := overrides.list_overridden(ceph, overrides.read_sections(machine)):
+                found["overridden"] = overridden
         except CephError as error:
             if not error.transient:
                 raise

@@ -92,8 +92,8 @@ def read(machine: Machine) -> Configuration:
     )
 
 
-def check(params: Mapping[str, Any], now: Configuration) -> list[str]:
-    """Raises for what cannot be changed; returns warnings about what is not changed."""
+def check(params: Mapping[str, Any], now: Configuration) -> None:
+    """Raises for what cannot be changed."""
     if now.link not in (None, conf.PATH):
         raise ProxmoxError(
             f"{conf.LINK}: expected no file or a link to {conf.PATH}, found {now.link}.",
@@ -102,7 +102,7 @@ def check(params: Mapping[str, Any], now: Configuration) -> list[str]:
     if params["cluster_network"] and not params["network"]:
         raise InputError("cluster_network: only valid with network.")
     if not now.initialized:
-        return []
+        return
     view = now.view() or {}
     wanted_cephx = not params["disable_cephx"]
     if params["disable_cephx"] is not None and view["cephx"] != wanted_cephx:
@@ -111,12 +111,17 @@ def check(params: Mapping[str, Any], now: Configuration) -> list[str]:
         for option, key in (("network", "public_network"), ("cluster_network", "cluster_network")):
             if params[option] and not _same(params[option], now.common.get(key)):
                 raise _fixed(option, params[option], now.common.get(key) or "none")
-    return [
-        f"{option}: expected {params[option]}, found {view[option]} in {conf.PATH}. Proxmox does not change it later."
-        " It is the default for new pools."
-        for option in DEFAULTS
-        if params[option] not in (None, view[option])
-    ]
+
+
+def other_sizes(params: Mapping[str, Any], now: Configuration) -> dict[str, int]:
+    """Return the defaults for new pools that an existing configuration lacks. Proxmox only writes them into a new one."""
+    view = now.view()
+    return {name: params[name] for name in DEFAULTS if view and params[name] not in (None, view[name])}
+
+
+def _write_sizes(machine: Machine, sizes: Mapping[str, int]) -> None:
+    lines = {f"osd_pool_default_{name}": str(size) for name, size in sizes.items()}
+    conf.edit(machine.root, lambda sections: sections["global"].update(lines))
 
 
 def _fixed(option: str, wanted: Any, found: Any) -> ProxmoxError:
@@ -195,8 +200,7 @@ def converge(module: Options, connect: Callable[[], Client] = local) -> dict[str
             raise NotInstalled(f"{machine.hostname}: Ceph is not installed.", hint="Install it with the role pve_ceph.")
         module.warn(f"{machine.hostname}: Ceph is not installed. The plan assumes a new cluster.")
     before = read(machine)
-    for sentence in check(params, before):
-        module.warn(sentence)
+    check(params, before)
     lacking = missing(params, before)
     after = before.view()
     if lacking and module.check_mode:
@@ -204,6 +208,11 @@ def converge(module: Options, connect: Callable[[], Client] = local) -> dict[str
     elif lacking:
         with contextlib.closing(connect()) as client:
             after = initialize(params, before, machine, client).view()
+    if sizes := other_sizes(params, before):
+        if not module.check_mode:
+            _write_sizes(machine, sizes)
+        after = {**(after or {}), **sizes}
+        lacking += sizes
     result = {
         "changed": bool(lacking),
         "ceph": after,

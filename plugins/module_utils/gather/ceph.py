@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..ceph import info, mgr_modules
+from ..ceph import conf, info, mgr_modules, overrides
 from ..ceph.connection import Ceph
 from ..ceph.osd.disk_safety import DiskSafety
 from ..ceph.osd.disks import Disks
@@ -51,4 +51,9 @@ def cluster(machine: Machine, api: Any, ceph: Ceph, found: Found) -> None:
             found.add(f"pve_ceph_{kind}", hosts)
     modules = [one for one in mgr_modules.read(ceph).enabled if one not in _MODULES]
     found.add("pve_ceph_mgr_modules", [{"name": one, "enabled": True} for one in modules])
+    if lines := overrides.list_added_lines(overrides.read_sections(machine)):
+        found.notes.append(
+            f"pve_ceph_settings: {conf.PATH} has lines that the inventory lacks, and that override it: {', '.join(lines)}."
+            " Move them to this variable, or a rebuilt cluster loses them"
+        )
     resources.read(api, "ceph", found)

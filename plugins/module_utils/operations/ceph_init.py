@@ -51,9 +51,7 @@ options:
   cluster_network:
     description: Network for replication between OSDs. The default is O(network).
   size:
-    description:
-      - Default number of copies in new pools, 3 unless set.
-      - Used only when Ceph is initialized. A different value in an existing configuration is a warning.
+    description: Default number of copies in new pools, 3 unless set.
   min_size:
     description: Default number of copies that a new pool needs to accept writes, 2 unless set.
   disable_cephx:

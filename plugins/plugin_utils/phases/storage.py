@@ -93,10 +93,25 @@ def disks(host: Host) -> Work:
         yield from survey(host)
 
 
+def _with_compression(host: Host, datasets: list[Data]) -> list[Data]:
+    """The API only sets that of a new pool. An item for the pool's own dataset decides if it has the property."""
+    found = list(datasets)
+    for pool in host.values["pve_storage_local"]:
+        if pool["type"] != "zfs" or not pool.get("compression"):
+            continue
+        own = next((one for one in found if one["name"] == pool["name"]), None)
+        properties = {"compression": pool["compression"], **((own or {}).get("properties") or {})}
+        if own is None:
+            found.append({"name": pool["name"], "properties": properties})
+        else:
+            found[found.index(own)] = {**own, "properties": properties}
+    return found
+
+
 @PHASE.step("node_datasets")
 def datasets(host: Host) -> Work:
     """For plan.yml, it also looks for the datasets of new storages and bind mounts."""
-    config = _with_state(host, "pve_storage_datasets", absent=False)
+    config = _with_compression(host, _with_state(host, "pve_storage_datasets", absent=False))
     needs = dataset_needs.list_needs(host) if host.run.variables.get("__pve_planning") else {}
     if config or needs:
         yield Call({"config": config, **needs, **_expected_pools(host)})

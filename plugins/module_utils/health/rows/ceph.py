@@ -79,6 +79,13 @@ class CephFs:
 
 
 @dataclass
+class Overridden:
+    who: str
+    name: str
+    section: str
+
+
+@dataclass
 class HealthCheck:
     check: str
     severity: str
@@ -107,6 +114,8 @@ def readings(
     yield Daemons(any(one["state"] == "active" for one in ceph["mgrs"]), ceph["versions"])
     for filesystem in ceph["filesystems"]:
         yield typed(CephFs, filesystem)
+    for setting in ceph.get("overridden", ()):
+        yield typed(Overridden, setting)
     for check in ceph["health"]["checks"]:
         if counts(check, accept):
             yield typed(HealthCheck, check)
@@ -186,6 +195,19 @@ def osd_down(reading: Osd, _context: Context) -> Faults:
 def osd_out(reading: Osd, _context: Context) -> Faults:
     if reading.up and not reading.is_in:
         yield Fault(f"osd.{reading.id} is up and out", {"number": reading.id}, host=reading.host)
+
+
+@ROWS.add(
+    "ceph-setting/{name}",
+    Overridden,
+    title="A line in `ceph.conf` overrides a setting of Ceph's database",
+    advice="Remove the line from /etc/pve/ceph.conf, or give it the same value",
+    left_out={Consumer.WATCH: "It only changes when somebody edits that file"},
+    lenient=True,
+)
+def overridden(reading: Overridden, _context: Context) -> Faults:
+    text = f"the setting {reading.name} of {reading.who} has no effect, because [{reading.section}] in ceph.conf overrides it"
+    yield Fault(text, {"name": reading.name}, host="Ceph")
 
 
 @ROWS.add("mgr", Daemons, title="Ceph has no active manager", advice="Start a manager", left_out=_HAS_HEALTH_CHECK)

@@ -11,17 +11,18 @@ brought into that form before it is compared.
 
 from __future__ import annotations
 
-import errno
 import re
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ...ceph.connection import CephError
+from ...ceph import conf, overrides
+from ...ceph.setting_values import describe, normal
 from ...core.changes import refuse
 from ...core.findings import Finding, Invalid, expected, listed
-from ...core.kinds import Kind, read_bool
+from ...core.kinds import Kind
 from ...core.resource import Field, Item
+from ...node.machine import Machine
 from . import full_ratios
 from .common import CephResource, other_keys
 
@@ -34,16 +35,6 @@ _DUMPED = (
     *("section", "name", "value", "level", "can_update_at_runtime", "mask"),
     *("location_type", "location_value", "device_class"),
 )
-
-_SI = {"": 1, "K": 10**3, "M": 10**6, "G": 10**9, "T": 10**12, "P": 10**15, "E": 10**18}
-_IEC = {"": 1, "B": 1} | {
-    f"{unit}{suffix}": 2 ** (10 * power) for power, unit in enumerate("KMGTPE", 1) for suffix in ("", "i", "B", "iB")
-}
-_SECONDS = {
-    "": 1, "s": 1, "sec": 1, "second": 1, "seconds": 1, "m": 60, "min": 60, "minute": 60, "minutes": 60,
-    "h": 3600, "hr": 3600, "hour": 3600, "hours": 3600, "d": 86400, "day": 86400, "days": 86400,
-    "w": 604800, "wk": 604800, "week": 604800, "weeks": 604800,
-}  # fmt: skip
 
 
 def _read_value(value: Any) -> str:
@@ -62,50 +53,6 @@ def _read_name(value: Any) -> str:
 
 VALUE = Kind("value", _read_value, str)
 NAME = Kind("name", _read_name, str)
-
-
-# -- the normal form
-
-
-def _number(text: str, units: Mapping[str, int], what: str) -> str:
-    match = re.fullmatch(r"(-?\d+)\s*([A-Za-z]*)", text.strip())
-    if match is None or match[2] not in units:
-        raise expected(what, text)
-    return str(int(match[1]) * units[match[2]])
-
-
-def _boolean(text: str) -> str:
-    return str(read_bool(text)).lower()
-
-
-def _float(text: str) -> str:
-    try:
-        return f"{float(text):.6f}"
-    except ValueError:
-        raise expected("a number", text) from None
-
-
-def _duration(text: str) -> str:
-    parts = re.findall(r"(\d+)\s*([A-Za-z]*)", text)
-    rest = re.sub(r"\d+\s*[A-Za-z]*|\s", "", text)
-    if not parts or rest or any(unit.lower() not in _SECONDS for _count, unit in parts):
-        raise expected("a duration such as 2h", text)
-    return str(sum(int(count) * _SECONDS[unit.lower()] for count, unit in parts))
-
-
-_FORMS: Mapping[str, Callable[[str], str]] = {
-    "bool": _boolean,
-    "int": lambda text: _number(text, _SI, "an integer"),
-    "uint": lambda text: _number(text, _SI, "an integer"),
-    "size": lambda text: _number(text, _IEC, "a size such as 4G"),
-    "float": _float,
-    "secs": _duration,
-}
-
-
-def normal(kind: str, text: str) -> str:
-    """The value as Ceph stores it. Values of other types are stored as they are. Raises C(Invalid)."""
-    return _FORMS[kind](text) if kind in _FORMS else text
 
 
 def _checked(about: Mapping[str, Any], text: str) -> str:
@@ -131,7 +78,8 @@ class CephSetting(CephResource):
         "Equal values compare as equal in any notation, such as V(4G) and V(4294967296) for a size.",
     )
     notes = (
-        "Settings in C(/etc/pve/ceph.conf) take precedence over the database. The module does not read that file.",
+        "Settings in C(/etc/pve/ceph.conf) take precedence over the database, so the module refuses to set a value that this"
+        " file overrides.",
         "O(state=overridden) keeps what Ceph and Proxmox set themselves: measured OSD capacities"
         " (C(osd_mclock_max_capacity_iops_*)), settings of manager modules (C(mgr/*)) and"
         " C(auth_allow_insecure_global_id_reclaim).",
@@ -219,7 +167,7 @@ class CephSetting(CephResource):
                 if text is None:
                     continue
                 if name not in settings:
-                    settings[name] = self._help(api, name)
+                    settings[name] = describe(api, name)
                 about = settings[name]
                 if about is None:
                     findings.append(item.finding("name", "Ceph has no such setting"))
@@ -238,17 +186,6 @@ class CephSetting(CephResource):
         refuse(findings)
         self.wanted_ratios = full_ratios.NAMES.keys() & {item.key for item in settled}
         return settled
-
-    @staticmethod
-    def _help(api: Any, name: str) -> Mapping[str, Any] | None:
-        """Type, limits and flags. None for a setting that Ceph does not know."""
-        try:
-            about = api.command("config help", key=name)
-        except CephError as error:
-            if error.errno not in (errno.ENOENT, errno.EINVAL):
-                raise
-            return None
-        return about if isinstance(about, Mapping) else None
 
     def prepare(self, values: Item, present: Item | None) -> Item:
         given = {option: value for option, value in values.items() if value is not None}
@@ -273,6 +210,16 @@ class CephSetting(CephResource):
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
         yield from full_ratios.list_problems(api, changes)
+        written = [change for change in changes if change.action != "delete" and change.key not in full_ratios.NAMES]
+        sections = overrides.read_sections(Machine()) if written else {}
+        for change in written:
+            who, name = change.key.split(" ")
+            value = change.goal.values.get("value") or change.goal.values["secret_value"]
+            for section in overrides.list_overriding(api, sections, who, name, value):
+                problem = (
+                    f"would have no effect, because [{section}] in {conf.PATH} has another value, which Ceph prefers"
+                )
+                yield change.finding("", problem, "Remove that line, or give it the same value")
 
     def early_problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         return full_ratios.list_disorders(changes, full_ratios.DEFAULTS)

@@ -108,6 +108,13 @@ def old_token_coefficient(rack):
         node.files["/etc/corosync/corosync.conf"] = f"nodelist {{\n{nodes}}}\ntotem {{\ncluster_name: rack\n}}\n"
 
 
+def overridden_setting(rack):
+    text = "[global]\nfsid = 1\nmon_host = 192.0.2.1\n[osd]\nosd_memory_target = 3G\n"
+    sets("files", {"/etc/pve/ceph.conf": text})(rack)
+    stored = {"section": "osd", "name": "osd_memory_target", "value": "2147483648"}
+    sets("ceph", {"config dump": [stored], "config help": {"type": "size"}})(rack)
+
+
 def short_of_memory(rack):
     rack.pve2.files["/proc/meminfo"] = "MemTotal: 100 kB\nMemAvailable: 1 kB\n"
 
@@ -255,6 +262,7 @@ FAULTS = {
     "ceph-daemon/mds/pve2": ("no metadata server", sets("demands", {"pve_ceph_mds": ["pve2"]})),
     "osd/1": ("pve2: osd.1 is down", sets("osds_down", {1})),
     "osd-out/1": ("up and out", sets("osds_out", {1})),
+    "ceph-setting/osd_memory_target": ("[osd] in ceph.conf overrides it", overridden_setting),
     "mgr": ("no active manager", sets("ceph", {"mgr dump": {}})),
     "ceph-versions": ("different versions", sets("ceph", {"versions": {"overall": {"19": 1, "20": 1}}})),
     "cephfs/fs": ("found none", sets("ceph", {"fs dump": {"filesystems": [CEPHFS], "standbys": []}})),

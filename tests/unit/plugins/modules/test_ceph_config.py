@@ -11,6 +11,7 @@ import json
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import conf, overrides
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.config import CephSetting, normal
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_config
@@ -263,3 +264,37 @@ def test_every_option_is_documented() -> None:
     suboptions = documented(ceph_config)["config"]["suboptions"]
     assert suboptions.keys() == CephSetting().spec().keys()
     assert CephSetting().spec()["secret_value"]["no_log"] is True
+
+
+@pytest.mark.parametrize(
+    ("text", "who", "is_refused"),
+    [
+        ("[global]\nosd memory target = 3G", "osd", True),
+        ("[osd]\nosd_memory_target = 3G", "osd.3", True),
+        ("[osd]\nosd_memory_target = 3G", "osd/class:ssd", True),
+        ("[osd]\nosd_memory_target = 3G", "global", True),
+        ("[global]\nosd_memory_target = 2048M", "osd", False),
+        ("[global]\nosd_memory_target = 3G\n[osd]\nosd_memory_target = 2G", "osd", False),
+        ("[osd.3]\nosd_memory_target = 3G", "osd", False),
+        ("[mon]\nosd_memory_target = 3G", "osd", False),
+    ],
+)
+@pytest.mark.parametrize("check", [False, True])
+def test_value_that_ceph_conf_overrides_is_refused(monkeypatch, text, who, is_refused, check) -> None:
+    monkeypatch.setattr(overrides, "read_sections", lambda _machine: conf.parse(text))
+    write = f"config set name=osd_memory_target value=2147483648 who={who}"
+    here = world([], [row(who, "osd_memory_target", "2147483648")], **{write: None})
+    result = here.run(monkeypatch, check, config=[{"who": who, "name": "osd_memory_target", "value": "2G"}])
+    assert (result["failed"], here.writes) == (is_refused, [] if is_refused or check else [write])
+    assert ("in /etc/pve/ceph.conf has another value" in result.get("msg", "")) is is_refused
+
+
+def test_overridden_value_that_is_stored_already_blocks_nothing(monkeypatch) -> None:
+    monkeypatch.setattr(overrides, "read_sections", lambda _machine: {"global": {"osd_memory_target": "3G"}})
+    result = world([MEMORY]).run(monkeypatch, config=[{"who": "osd", "name": "osd_memory_target", "value": "4G"}])
+    assert (result["failed"], result["changed"]) == (False, False)
+
+
+def test_lines_that_proxmox_has_not_written() -> None:
+    text = "[global]\nfsid = 1\nosd_memory_target = 3G\n[mon.pve1]\npublic_addr = 192.0.2.11"
+    assert overrides.list_added_lines(conf.parse(text)) == ["[global] osd_memory_target"]

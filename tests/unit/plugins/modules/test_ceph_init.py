@@ -106,11 +106,15 @@ def test_another_spelling_of_a_network(world: World) -> None:
     assert run(world, {"network": "10.98.0.11/24"})["changed"] is False
 
 
-def test_sizes_are_not_changed_afterwards(world: World) -> None:
+def test_sizes_are_changed_afterwards(world: World) -> None:
     made(world)
-    result = run(world, {**WANTED, "size": 4})
-    assert (result["changed"], len(result["warnings"])) == (False, 1)
-    assert "size: expected 4, found 3" in result["warnings"][0]
+    (world.root / "etc/pve/priv/lock").mkdir(parents=True, exist_ok=True)
+    results = [run(world, {**WANTED, "size": 4}, check=check) for check in (True, False, False)]
+    assert [(one["changed"], one["ceph"]["size"], one["warnings"]) for one in results] == [
+        (True, 4, []),
+        (True, 4, []),
+        (False, 4, []),
+    ]
 
 
 def test_authentication_is_not_changed_afterwards(world: World) -> None:

@@ -149,3 +149,17 @@ def test_plan_asks_for_the_datasets_of_storages_and_bind_mounts():
 def test_refusal_names_the_variables(start):
     text = hints.reworded("node_datasets", f"{start}[tank/b]: exists. To destroy it, set allow_remove: [tank/b]")
     assert text == "pve_storage_datasets[tank/b]: exists. To destroy it, set pve_storage_datasets_remove: [tank/b]"
+
+
+@pytest.mark.parametrize(
+    ("own", "properties"),
+    [
+        (None, {"compression": "zstd"}),
+        ({"atime": "off"}, {"compression": "zstd", "atime": "off"}),
+        ({"compression": "lz4"},) * 2,
+    ],
+)
+def test_compression_also_reaches_an_existing_pool(own, properties):
+    listed = [{"name": "tank", "properties": own}] if own else []
+    (call,) = calls("storage.datasets", pve_storage_local=[POOL | {"compression": "zstd"}], pve_storage_datasets=listed)
+    assert call == {"config": [{"name": "tank", "properties": properties}]}
