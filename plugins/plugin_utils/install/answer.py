@@ -217,6 +217,10 @@ def problems(given: Mapping[str, Any], product: Product = PVE, *, installing: bo
     yield from map(product.worded, _problems(given))
     for finding in _installer_problems(given):
         yield replace(product.worded(finding), warning=not installing)
+    if installing and re.search(r"[\r\n]", str(given.get("pve_install_root_password") or "")):
+        yield Finding(
+            "pve_install_root_password", "has a line end, which nobody could type", "Remove it with the filter trim"
+        )
 
 
 def _installer_problems(given: Mapping[str, Any]) -> Iterator[Finding]:

@@ -149,6 +149,7 @@ CASES: list[tuple[dict[str, Any], str]] = [
         {"pve_install_disks": [f"/dev/disk/by-id/ata-{one}" for one in "ab"], "pve_install_filesystem": "ext4"},
         "pve_install_disks: ext4 takes at most 1, found 2",
     ),
+    ({"pve_install_root_password": "$6$salt$hash\n"}, "pve_install_root_password: has a line end"),
     ({"pve_install_root_password": "short"}, "pve_install_root_password: expected at least 8 characters, or a hash"),
     ({"pve_install_ssh_keys": []}, "pve_install_ssh_keys: required, because there are no keys in ~/.ssh"),
     ({"pve_install_answer": {"global": {"keybord": "de"}}}, "pve_install_answer.global.keybord: unknown option"),
