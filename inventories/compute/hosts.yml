@@ -2,8 +2,8 @@
 # Three nodes without disks for guests, whose storage is a Ceph cluster that somebody else runs. Each node has two NICs in a bond
 # with VLAN 10 for management and VLAN 30 for Ceph and live migration, and a third NIC for corosync.
 #
-# Before the first run, put the keys of the Ceph user into group_vars/pve/vault.yml, each encrypted:
-#   ansible-vault encrypt_string --prompt
+# Before the first run, put the key of the Ceph user (ceph auth get-key client.pve) into a vault:
+#   ansible-vault encrypt_string --stdin-name vault_ceph_key >> group_vars/pve/vault.yml
 #   ansible-playbook -i inventories/mine playbooks/site.yml --ask-vault-pass
 all:
   children:

@@ -12,6 +12,7 @@ import re
 import shutil
 import subprocess
 
+from example_secrets import SECRETS
 from pve_rehearsal.rack.rack import Rack
 from site_under_test import ROOT
 
@@ -50,7 +51,8 @@ def results(directory):
 def assert_example_passes(directory, name):
     inventory = shutil.copytree(ROOT / "inventories" / name, directory / "my inventory")
     before, racks = files(inventory), Rack.names()
-    assert rehearse(directory, "INVENTORY=my inventory").returncode == 0
+    (directory / "secrets.json").write_text(json.dumps(SECRETS))
+    assert rehearse(directory, "INVENTORY=my inventory", "VARS=secrets.json").returncode == 0
     assert results(directory / "results") == dict.fromkeys(PASSED, "passed")
     assert json.loads((directory / "results/plan.json").read_text())
     assert "<html" in (directory / "results/report.html").read_text()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import json
 import re
 import shutil
 from collections.abc import Container
@@ -15,12 +16,12 @@ import selfsigned
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import new_inventory
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.preflight import racks
+from example_secrets import SECRETS
 from site_playbook import Play
 from validate_in_process import judge
 
 ROOT = Path(__file__).parents[2]
 WORKED = sorted(path for path in (ROOT / "inventories").iterdir() if path.name != "rack")
-SECRETS = {"vault_alice": "correct-horse-battery"}
 # An entry of a list or a key, not a sentence
 COMMENTED = re.compile(r"^( *)# ( *(?:- |[a-z]\w*(?:\.\w+)*:(?: |$)).*)$")
 OURS = re.compile(r"(?m)^(?:pve|pbs)_\w+:")
@@ -102,25 +103,24 @@ COMMENTS = [
 
 @pytest.mark.parametrize("inventory", WORKED, ids=lambda path: path.name)
 def test_a_worked_inventory(inventory: Path):
-    verdict = judge(inventory)
+    verdict = judge(inventory, SECRETS)
     lost = [one for one in verdict.warnings if "is the backup server" in one]
     assert (verdict.errors, verdict.warnings, len(lost)) == ([], lost, inventory.name == "homelab")
 
 
 @pytest.mark.parametrize("inventory", WORKED, ids=lambda path: path.name)
 def test_a_worked_inventory_passes_the_playbook(inventory: Path, play: Play):
-    run = play(inventory, playbook="validate.yml", ANSIBLE_STDOUT_CALLBACK="baremetal.proxmox.phases")
+    callback = {"ANSIBLE_STDOUT_CALLBACK": "baremetal.proxmox.phases"}
+    run = play(inventory, "-e", json.dumps(SECRETS), playbook="validate.yml", **callback)
     assert (run.code, "The inventory is valid" in run.output) == (0, True), run.output
 
 
-def test_the_worked_inventories_have_a_value_for_each_secret():
-    """An omitted one is valid and keeps the present secret, which a new machine does not have."""
-    used, given = set(), set()
-    for inventory in WORKED:
-        text = re.sub(r"(?m)^ *#.*", "", "".join(file.read_text() for file in inventory.rglob("*.yml")))
-        used |= {(inventory.name, name) for name in re.findall(r"vault_\w+", text)}
-        given |= {(inventory.name, name) for name in re.findall(r"(vault_\w+)(?::| \| default\(')", text)}
-    assert used and used == given
+@pytest.mark.parametrize(
+    ("name", "secret"),
+    [("techops", "vault_ldap_password"), ("homelab", "vault_discord_hook"), ("compute", "vault_ceph_key")],
+)
+def test_a_worked_inventory_is_refused_without_its_secret(name: str, secret: str):
+    assert any(f"'{secret}' is undefined" in error for error in judge(ROOT / "inventories" / name).errors)
 
 
 @pytest.mark.parametrize("file, block", COMMENTS)
@@ -188,7 +188,10 @@ def test_an_example_of_the_documentation(example: str, tmp_path: Path):
     inventory = copy.deepcopy(AROUND)
     pve = inventory["all"]["children"]["pve"]
     for name, value in variables.items():
-        (pve["hosts"]["pve1"] if name in OWN and len(variables) == 1 else pve["vars"])[name] = value
+        if name.startswith("pbs_"):
+            inventory["all"]["children"]["pbs"]["hosts"]["pbs1"][name] = value
+        else:
+            (pve["hosts"]["pve1"] if name in OWN and len(variables) == 1 else pve["vars"])[name] = value
     (tmp_path / "hosts.yml").write_text(yaml.dump(inventory, Dumper=_Dumper, sort_keys=False))
     for hook in variables.get("pve_task_hooks", ()):
         (tmp_path / hook["tasks"]).parent.mkdir(exist_ok=True)

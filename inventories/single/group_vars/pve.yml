@@ -44,10 +44,9 @@ pve_guests:
 pve_backup_jobs:
   - {id: nightly, storage: nas, all: true, schedule: '22:00'}
 
-# An email after failed jobs and other problems, through the server of your mail provider. Its password is in all/vault.yml.
+# An email after failed jobs and other problems, through the server of your mail provider.
+# If that server needs a login, add the keys username and password, with the password in a vault (docs/alerts.md).
 pve_alerts_mailto: [admin@example.org]
 pve_alerts_relay:
   server: smtp.example.org
-  username: pve
-  password: "{{ vault_smtp_password }}"
   sender: pve@example.org

@@ -57,7 +57,7 @@ pve_access_realms:
     group_dn: ou=groups,dc=example,dc=org
     user_attr: uid
     bind_dn: uid=proxmox,ou=services,dc=example,dc=org
-    password: "{{ vault_ldap_password | default('put-it-into-a-vault') }}"
+    password: "{{ vault_ldap_password }}"
     sync: missing
 pve_access_realm_sync_jobs:
   - {id: corp, realm: corp, schedule: hourly, scope: both, remove_vanished: acl;entry}

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from example_secrets import SECRETS
 from pve_rehearsal.rehearsal.model import Host, Setting
 from pve_rehearsal.rehearsal.replacements import replace
 from unit.validate_in_process import judge
@@ -34,6 +35,7 @@ Literal.add_representer(
 @functools.cache
 def read(inventory):
     command = [sys.executable, "-m", "pve_rehearsal.rehearsal.reader", "/dev/stdout", str(inventory)]
+    command.append(json.dumps(SECRETS))
     done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=True)
     return [Host(**one) for one in json.loads(done.stdout)]
 
