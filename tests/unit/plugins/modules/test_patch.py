@@ -26,6 +26,7 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     test_resources,
 )
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_no_drift import INVENTORIES, Site, first_node
+from example_secrets import SECRETS
 from pvestandin import pvefiles
 
 SEEDS = range(int(os.environ.get("PATCH_SEEDS", "1")))
@@ -139,6 +140,10 @@ def test_plan_is_empty_after_the_patch(example, seed, tmp_path, monkeypatch):
     inventory.mkdir(parents=True)
     if example.is_dir():
         shutil.copytree(example, inventory, dirs_exist_ok=True)
+        (inventory / "group_vars/all").mkdir()
+        for shared in inventory.glob("group_vars/all.yml"):
+            shared.rename(inventory / "group_vars/all/main.yml")
+        (inventory / "group_vars/all/vault.yml").write_text(yaml.safe_dump(SECRETS))
     else:
         shutil.copy(example, inventory / "hosts.yml")
     for file in inventory.rglob("*.yml"):
