@@ -77,7 +77,7 @@ LISTS: dict[str, Any] = {
     ],
     "pve_backup_jobs": [
         {"id": "nightly", "all": True, "storage": "local", "prune_backups": {"keep_daily": 7}},
-        {"id": "weekly", "vmid": [100], "storage": "local", "schedule": "sun"},
+        {"id": "weekly", "vmid": [100], "storage": "local", "schedule": "sun", "prune_backups": {"keep_daily": 7}},
     ],
     "pve_backup_window": {"start": "01:00", "end": "05:00"},
     "pve_datacenter_replication_jobs": [{"id": "100-0", "type": "local", "target": "pve2"}],

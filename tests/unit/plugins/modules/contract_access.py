@@ -158,7 +158,7 @@ CASES = {
             },
             {"storage": "scratch", "type": "dir", "path": "/srv/scratch", "content": ["iso"], "disable": True},
         ],
-        changed={"storage": "pbs", "prune_backups": {"keep_weekly": 4}, "nodes": None},
+        changed={"storage": "pbs", "prune_backups": {"keep_daily": 4}, "nodes": None},
         dropped=["nodes", "prune_backups"],
         given=["server", "datastore", "username", "disable"],
         identity=["storage"],

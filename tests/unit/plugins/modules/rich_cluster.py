@@ -144,7 +144,13 @@ LISTS: dict[str, Any] = {
             "prune_backups": {"keep_daily": 7},
             "notes_template": "{{guestname}} on {{node}}",
         },
-        {"id": "weekly", "vmid": [100], "storage": "local", "schedule": "sun 03:00"},
+        {
+            "id": "weekly",
+            "vmid": [100],
+            "storage": "local",
+            "schedule": "sun 03:00",
+            "prune_backups": {"keep_daily": 7},
+        },
     ],
     "pve_datacenter_replication_jobs": [{"id": "100-0", "type": "local", "target": "pve2", "schedule": "*/30"}],
     "pve_certificate_plugins": [
