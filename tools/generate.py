@@ -101,8 +101,12 @@ COMMON = {
         " difference is an error. You have to provide the item's secrets again."
     ],
     "update_password": [
-        "Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always) writes them on"
-        " every run, which is always reported as a change."
+        "When to write the secrets that Proxmox does not return. V(on_change) writes one that differs from the stored one. A"
+        " user's password is only written when its given value changes, so that a password which its owner has chosen stays.",
+        "V(on_create) only writes them when the item is created. V(always) writes them on every run, which is always reported"
+        " as a change.",
+        "With O(api_host), V(on_change) compares with a hash of the last value that this controller has written, in"
+        " C(~/.local/state/baremetal-proxmox).",
     ],
 }
 

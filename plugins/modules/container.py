@@ -272,11 +272,17 @@ options:
         description: Hook script as a volume, such as V(local:snippets/hook.pl).
         type: str
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
-          writes them on every run, which is always reported as a change.
+        description:
+          - When to write the secrets that Proxmox does not return. V(on_change) writes one that differs from the
+            stored one. A user's password is only written when its given value changes, so that a password which
+            its owner has chosen stays.
+          - V(on_create) only writes them when the item is created. V(always) writes them on every run, which is
+            always reported as a change.
+          - With O(api_host), V(on_change) compares with a hash of the last value that this controller has written,
+            in C(~/.local/state/baremetal-proxmox).
         type: str
-        choices: [on_create, always]
-        default: on_create
+        choices: [on_change, on_create, always]
+        default: on_change
   workers:
     description: Most tasks that run at once on each node, 2 by default. V(1) makes all changes one after another.
     type: int

@@ -20,15 +20,15 @@ extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.resource
 notes:
-  - Create a key with C(proxmox-backup-client key create --kdf none FILE), and keep it in your vault. The module never generates
-    one, because its only copy would be lost with the server.
+  - Create a key with C(proxmox-backup-client key create --kdf none FILE), and keep it in your vault. The module
+    never generates one, because its only copy would be lost with the server.
   - A key is never replaced. Add the new one under another ID.
   - Backups cannot be read without their key, so O(allow_remove) has to list it. No sync job may name it.
   - Requires Proxmox Backup Server 4.1.9 or later.
 options:
   config:
-    description: List of encryption keys of sync jobs. Use V(null) to unset a setting. O(state=merged) leaves omitted settings
-      alone.
+    description: List of encryption keys of sync jobs. Use V(null) to unset a setting. O(state=merged) leaves omitted
+      settings alone.
     type: list
     elements: dict
     suboptions:
@@ -49,17 +49,23 @@ options:
           - Proxmox defaults to V(false).
         type: bool
       state:
-        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
-          are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other
+          keys are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
-          writes them on every run, which is always reported as a change.
+        description:
+          - When to write the secrets that Proxmox does not return. V(on_change) writes one that differs from the
+            stored one. A user's password is only written when its given value changes, so that a password which
+            its owner has chosen stays.
+          - V(on_create) only writes them when the item is created. V(always) writes them on every run, which is
+            always reported as a change.
+          - With O(api_host), V(on_change) compares with a hash of the last value that this controller has written,
+            in C(~/.local/state/baremetal-proxmox).
         type: str
-        choices: [on_create, always]
-        default: on_create
+        choices: [on_change, on_create, always]
+        default: on_change
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list

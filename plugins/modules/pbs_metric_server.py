@@ -23,7 +23,8 @@ notes:
   - The backup server connects to the server before it saves the settings, unless it is not enabled.
 options:
   config:
-    description: List of metric servers. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
+    description: List of metric servers. Use V(null) to unset a setting. O(state=merged) leaves omitted settings
+      alone.
     type: list
     elements: dict
     suboptions:
@@ -84,17 +85,23 @@ options:
           - Only for type V(influxdb-udp). Proxmox defaults to V(1500).
         type: int
       state:
-        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
-          are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other
+          keys are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
-          writes them on every run, which is always reported as a change.
+        description:
+          - When to write the secrets that Proxmox does not return. V(on_change) writes one that differs from the
+            stored one. A user's password is only written when its given value changes, so that a password which
+            its owner has chosen stays.
+          - V(on_create) only writes them when the item is created. V(always) writes them on every run, which is
+            always reported as a change.
+          - With O(api_host), V(on_change) compares with a hash of the last value that this controller has written,
+            in C(~/.local/state/baremetal-proxmox).
         type: str
-        choices: [on_create, always]
-        default: on_create
+        choices: [on_change, on_create, always]
+        default: on_change
 """
 
 EXAMPLES = r"""

@@ -64,13 +64,13 @@ options:
         type: int
       mode:
         description:
-          - Encryption of the connection.
+          - Encryption of the connection. A new realm gets V(ldaps), or V(ldap+starttls) for port 389.
           - Only for types V(ad) and V(ldap). Proxmox defaults to V(ldap).
         type: str
         choices: [ldap, ldaps, ldap+starttls]
       verify:
         description:
-          - Verify the certificate of the server.
+          - Verify the certificate of the server. A new realm does, unless this is V(false).
           - Only for types V(ad) and V(ldap). Proxmox defaults to V(false).
         type: bool
       capath:
@@ -170,22 +170,28 @@ options:
         type: list
         elements: str
       state:
-        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
-          are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other
+          keys are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0
       recreate:
-        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place. Otherwise,
-          such a difference is an error. You have to provide the item's secrets again.
+        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place.
+          Otherwise, such a difference is an error. You have to provide the item's secrets again.
         type: bool
         default: false
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
-          writes them on every run, which is always reported as a change.
+        description:
+          - When to write the secrets that Proxmox does not return. V(on_change) writes one that differs from the
+            stored one. A user's password is only written when its given value changes, so that a password which
+            its owner has chosen stays.
+          - V(on_create) only writes them when the item is created. V(always) writes them on every run, which is
+            always reported as a change.
+          - With O(api_host), V(on_change) compares with a hash of the last value that this controller has written,
+            in C(~/.local/state/baremetal-proxmox).
         type: str
-        choices: [on_create, always]
-        default: on_create
+        choices: [on_change, on_create, always]
+        default: on_change
 """
 
 EXAMPLES = r"""

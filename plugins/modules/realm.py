@@ -50,8 +50,8 @@ options:
         type: bool
       tfa:
         description:
-          - Second factor that is required for all users, as a Proxmox property string (V(type=oath,digits=6)). The value
-            is never shown, because it can contain a key.
+          - Second factor that is required for all users, as a Proxmox property string (V(type=oath,digits=6)).
+            The value is never shown, because it can contain a key.
           - Only for types V(ad), V(ldap), V(pam) and V(pve).
         type: str
       server1:
@@ -71,7 +71,7 @@ options:
         type: int
       mode:
         description:
-          - Encryption of the connection.
+          - Encryption of the connection. A new realm gets V(ldaps), or V(ldap+starttls) for port 389.
           - Only for types V(ad) and V(ldap). Proxmox defaults to V(ldap).
         type: str
         choices: [ldap, ldaps, ldap+starttls]
@@ -83,7 +83,7 @@ options:
         choices: [tlsv1, tlsv1_1, tlsv1_2, tlsv1_3]
       verify:
         description:
-          - Verify the certificate of the server.
+          - Verify the certificate of the server. A new realm does, unless this is V(false).
           - Only for types V(ad) and V(ldap). Proxmox defaults to V(false).
         type: bool
       capath:
@@ -177,16 +177,17 @@ options:
         type: bool
       check_connection:
         description:
-          - Test the connection to the server before the realm is created or changed. If the test fails, the module fails.
+          - Test the connection to the server before the realm is created or changed. If the test fails, the module
+            fails.
           - Only for types V(ad) and V(ldap).
         type: bool
       sync:
         description:
           - 'When to sync users and groups immediately: V(never) (the default), V(always) or V(missing). With V(missing),
-            the realm is synced if it has no users and groups yet, or lacks an entry of O(needed). The role sets that option
-            to the users and groups that ACL entries refer to.'
-          - The sync uses the scope in O(config[].sync_defaults_options), or V(both) by default. This sync sets the members
-            of groups, but removes no user, group or ACL entry.
+            the realm is synced if it has no users and groups yet, or lacks an entry of O(needed). The role sets
+            that option to the users and groups that ACL entries refer to.'
+          - The sync uses the scope in O(config[].sync_defaults_options), or V(both) by default. This sync sets
+            the members of groups, but removes no user, group or ACL entry.
           - Only for types V(ad) and V(ldap).
         type: str
         choices: [never, missing, always]
@@ -256,22 +257,28 @@ options:
           - Only for type V(openid). Proxmox defaults to V(true).
         type: bool
       state:
-        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
-          are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other
+          keys are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0
       recreate:
-        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place. Otherwise,
-          such a difference is an error. You have to provide the item's secrets again.
+        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place.
+          Otherwise, such a difference is an error. You have to provide the item's secrets again.
         type: bool
         default: false
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
-          writes them on every run, which is always reported as a change.
+        description:
+          - When to write the secrets that Proxmox does not return. V(on_change) writes one that differs from the
+            stored one. A user's password is only written when its given value changes, so that a password which
+            its owner has chosen stays.
+          - V(on_create) only writes them when the item is created. V(always) writes them on every run, which is
+            always reported as a change.
+          - With O(api_host), V(on_change) compares with a hash of the last value that this controller has written,
+            in C(~/.local/state/baremetal-proxmox).
         type: str
-        choices: [on_create, always]
-        default: on_create
+        choices: [on_change, on_create, always]
+        default: on_change
   needed:
     description: Users and groups that later tasks refer to. See O(config[].sync).
     type: list

@@ -20,19 +20,20 @@ extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.resource
 notes:
-  - Proxmox connects to NFS, CIFS, iSCSI and PBS servers when it creates a definition, unless the storage is disabled or
-    restricted to other nodes. If the server does not answer, the definition is not created.
-  - O(state=overridden) also removes what the installer defined, such as C(local-lvm) or C(local-zfs), unless it is listed.
-    It keeps storages that a guest uses, with a warning.
+  - Proxmox connects to NFS, CIFS, iSCSI and PBS servers when it creates a definition, unless the storage is disabled
+    or restricted to other nodes. If the server does not answer, the definition is not created.
+  - O(state=overridden) also removes what the installer defined, such as C(local-lvm) or C(local-zfs), unless it
+    is listed. It keeps storages that a guest uses, with a warning.
   - On a node, a recreated storage of the type C(pbs) keeps its password and its keys.
   - The storage C(local) always exists, on every node.
-  - The module refuses a change of O(config[].prune_backups) or O(config[].nodes) after which backup jobs would remove each
-    other's backups, or leave guests out.
-  - O(config[].prune_backups) is set as a whole. With O(state=merged), the module refuses to drop a C(keep_) key that no
-    earlier run has listed, unless it is set to V(0). With O(api_host), there is no record of earlier runs.
+  - The module refuses a change of O(config[].prune_backups) or O(config[].nodes) after which backup jobs would
+    remove each other's backups, or leave guests out.
+  - O(config[].prune_backups) is set as a whole. With O(state=merged), the module refuses to drop a C(keep_) key
+    that no earlier run has listed, unless it is set to V(0). With O(api_host), there is no record of earlier runs.
 options:
   config:
-    description: List of storage definitions. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
+    description: List of storage definitions. Use V(null) to unset a setting. O(state=merged) leaves omitted settings
+      alone.
     type: list
     elements: dict
     suboptions:
@@ -45,13 +46,13 @@ options:
       type:
         description: Storage type. Required to create a storage.
         type: str
-        choices: [btrfs, cephfs, cifs, dir, esxi, glusterfs, iscsi, iscsidirect, lvm, lvmthin, nfs, nvmeof, pbs, rbd, zfs,
-          zfspool]
+        choices: [btrfs, cephfs, cifs, dir, esxi, glusterfs, iscsi, iscsidirect, lvm, lvmthin, nfs, nvmeof, pbs,
+          rbd, zfs, zfspool]
       content:
         description: 'Content types that can be stored: V(images) (VM disks), V(rootdir) (container volumes), V(vztmpl)
-          (container templates), V(iso), V(backup), V(snippets) and V(import). V(none) disables them all. Proxmox VE 9.3
-          also supports V(vm-vol) and V(vm-state), which together are equivalent to V(images), and V(ct-vol) for container
-          volumes.'
+          (container templates), V(iso), V(backup), V(snippets) and V(import). V(none) disables them all. Proxmox
+          VE 9.3 also supports V(vm-vol) and V(vm-state), which together are equivalent to V(images), and V(ct-vol)
+          for container volumes.'
         type: list
         elements: str
         choices: [images, rootdir, vztmpl, iso, backup, snippets, import, none, vm-vol, vm-state, ct-vol]
@@ -66,21 +67,21 @@ options:
         type: bool
       shared:
         description:
-          - Mark the storage as having the same content on all nodes. This option does not share the storage. It only tells
-            Proxmox that the storage is already shared.
+          - Mark the storage as having the same content on all nodes. This option does not share the storage. It
+            only tells Proxmox that the storage is already shared.
           - Only for types V(btrfs), V(dir), V(esxi) and V(lvm). Proxmox defaults to V(false).
         type: bool
       path:
         description:
           - Directory of the storage. Proxmox mounts network storages at C(/mnt/pve/STORAGE) by default.
-          - Only for types V(btrfs), V(cephfs), V(cifs), V(dir), V(glusterfs) and V(nfs). Required for types V(btrfs) and
-            V(dir). Cannot be changed after creation.
+          - Only for types V(btrfs), V(cephfs), V(cifs), V(dir), V(glusterfs) and V(nfs). Required for types V(btrfs)
+            and V(dir). Cannot be changed after creation.
         type: str
       server:
         description:
           - Address or host name of the server.
-          - Only for types V(cifs), V(esxi), V(glusterfs), V(nfs) and V(pbs). Required for types V(cifs), V(esxi), V(nfs)
-            and V(pbs). Cannot be changed after creation for types V(cifs), V(nfs) and V(pbs).
+          - Only for types V(cifs), V(esxi), V(glusterfs), V(nfs) and V(pbs). Required for types V(cifs), V(esxi),
+            V(nfs) and V(pbs). Cannot be changed after creation for types V(cifs), V(nfs) and V(pbs).
         type: str
       server2:
         description:
@@ -161,7 +162,8 @@ options:
         type: str
       portals:
         description:
-          - 'TCP portals of the NVMe subsystem: IPv4 addresses, or IPv6 addresses in brackets, with an optional port.'
+          - 'TCP portals of the NVMe subsystem: IPv4 addresses, or IPv6 addresses in brackets, with an optional
+            port.'
           - Only for type V(nvmeof). Required. Requires Proxmox VE 9.2.38 or later.
         type: list
         elements: str
@@ -182,8 +184,8 @@ options:
         type: str
       base:
         description:
-          - Volume (C(STORAGE:VOLUME)) on an iSCSI or NVMe storage that holds the volume group. If the volume group does
-            not exist yet, Proxmox creates it, which destroys all data on the volume.
+          - Volume (C(STORAGE:VOLUME)) on an iSCSI or NVMe storage that holds the volume group. If the volume group
+            does not exist yet, Proxmox creates it, which destroys all data on the volume.
           - Only for type V(lvm). Cannot be changed after creation.
         type: str
       saferemove:
@@ -210,8 +212,8 @@ options:
       pool:
         description:
           - ZFS pool or dataset, or Ceph pool.
-          - Only for types V(rbd), V(zfs) and V(zfspool). Required for types V(zfs) and V(zfspool). Cannot be changed after
-            creation for types V(zfs) and V(zfspool).
+          - Only for types V(rbd), V(zfs) and V(zfspool). Required for types V(zfs) and V(zfspool). Cannot be changed
+            after creation for types V(zfs) and V(zfspool).
         type: str
       data_pool:
         description:
@@ -252,7 +254,8 @@ options:
       blocksize:
         description:
           - Block size of new ZFS volumes, a power of two such as V(16k).
-          - Only for types V(zfs) and V(zfspool). Required for type V(zfs). Cannot be changed after creation for type V(zfs).
+          - Only for types V(zfs) and V(zfspool). Required for type V(zfs). Cannot be changed after creation for
+            type V(zfs).
         type: str
       sparse:
         description:
@@ -312,18 +315,18 @@ options:
         type: int
       encryption_key:
         description:
-          - Client-side encryption key for backups (the JSON content of the key file). V(autogen) generates a key if there
-            is none.
-          - Without this key, the backups cannot be restored. Proxmox stores it in C(/etc/pve/priv/storage). Keep a copy
-            elsewhere.
-          - Only O(config[].update_password=always) replaces a key. On a node, the module first saves the old key in that
-            directory as C(STORAGE.enc.DIGEST).
+          - Client-side encryption key for backups (the JSON content of the key file). V(autogen) generates a key
+            if there is none.
+          - Without this key, the backups cannot be restored. Proxmox stores it in C(/etc/pve/priv/storage). Keep
+            a copy elsewhere.
+          - Another key is refused, unless O(config[].update_password) is set. With V(always), a module on a node
+            first saves the old key in that directory as C(STORAGE.enc.DIGEST).
           - Only for type V(pbs).
         type: jsonarg
       master_pubkey:
         description:
-          - Public RSA key of at least 3072 bits (PEM, Base64-encoded) that encrypts a copy of the encryption key for recovery.
-            With O(api_host), only O(config[].update_password=always) replaces it.
+          - Public RSA key of at least 3072 bits (PEM, Base64-encoded) that encrypts a copy of the encryption key
+            for recovery.
           - Only for type V(pbs).
         type: str
       skip_cert_verification:
@@ -334,7 +337,8 @@ options:
       prune_backups:
         description:
           - Retention, as a dictionary or a Proxmox property string (C(keep-daily=7,keep-weekly=4)).
-          - Keys are C(keep_all), C(keep_last), C(keep_hourly), C(keep_daily), C(keep_weekly), C(keep_monthly) and C(keep_yearly).
+          - Keys are C(keep_all), C(keep_last), C(keep_hourly), C(keep_daily), C(keep_weekly), C(keep_monthly) and
+            C(keep_yearly).
           - Only for types V(btrfs), V(cephfs), V(cifs), V(dir), V(glusterfs), V(nfs) and V(pbs).
         type: dict
       max_protected_backups:
@@ -345,8 +349,8 @@ options:
       maxfiles:
         description:
           - Number of backups to keep per guest. Deprecated by Proxmox in favor of O(config[].prune_backups).
-          - Only for types V(btrfs), V(cephfs), V(cifs), V(dir), V(glusterfs), V(nfs) and V(pbs). Removed in Proxmox VE
-            9.0.
+          - Only for types V(btrfs), V(cephfs), V(cifs), V(dir), V(glusterfs), V(nfs) and V(pbs). Removed in Proxmox
+            VE 9.0.
         type: int
       content_dirs:
         description:
@@ -374,13 +378,13 @@ options:
       snapshot_as_volume_chain:
         description:
           - Store snapshots as a chain of qcow2 volumes.
-          - Only for types V(cifs), V(dir), V(lvm) and V(nfs). Cannot be changed after creation for types V(cifs), V(dir)
-            and V(nfs). Proxmox defaults to V(false). Requires Proxmox VE 9.0 or later.
+          - Only for types V(cifs), V(dir), V(lvm) and V(nfs). Cannot be changed after creation for types V(cifs),
+            V(dir) and V(nfs). Proxmox defaults to V(false). Requires Proxmox VE 9.0 or later.
         type: bool
       is_mountpoint:
         description:
-          - Only use the storage while a file system is mounted. Set V(yes) to check the storage's own directory, or give
-            the path of another mount point.
+          - Only use the storage while a file system is mounted. Set V(yes) to check the storage's own directory,
+            or give the path of another mount point.
           - Only for types V(btrfs) and V(dir). Proxmox defaults to V(no).
         type: str
       mkdir:
@@ -404,31 +408,37 @@ options:
           - Only for type V(btrfs). Proxmox defaults to V(false).
         type: bool
       state:
-        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
-          are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other
+          keys are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0
       recreate:
-        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place. Otherwise,
-          such a difference is an error. You have to provide the item's secrets again.
+        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place.
+          Otherwise, such a difference is an error. You have to provide the item's secrets again.
         type: bool
         default: false
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
-          writes them on every run, which is always reported as a change.
+        description:
+          - When to write the secrets that Proxmox does not return. V(on_change) writes one that differs from the
+            stored one. A user's password is only written when its given value changes, so that a password which
+            its owner has chosen stays.
+          - V(on_create) only writes them when the item is created. V(always) writes them on every run, which is
+            always reported as a change.
+          - With O(api_host), V(on_change) compares with a hash of the last value that this controller has written,
+            in C(~/.local/state/baremetal-proxmox).
         type: str
-        choices: [on_create, always]
-        default: on_create
+        choices: [on_change, on_create, always]
+        default: on_change
   keep:
-    description: Storages that O(state=overridden) keeps although O(config) does not list them, because something else defines
-      them, such as a Ceph pool.
+    description: Storages that O(state=overridden) keeps although O(config) does not list them, because something
+      else defines them, such as a Ceph pool.
     type: list
     elements: str
     default: []
   backup_jobs:
-    description: The options C(config) and C(state) of a later call of M(baremetal.proxmox.backup_job). A change of the
-      retention or the nodes of a storage is then checked against the jobs that this call leaves.
+    description: The options C(config) and C(state) of a later call of M(baremetal.proxmox.backup_job). A change
+      of the retention or the nodes of a storage is then checked against the jobs that this call leaves.
     type: dict
     version_added: 0.8.0
 """

@@ -82,11 +82,17 @@ options:
         choices: [present, absent]
         version_added: 0.5.0
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
-          writes them on every run, which is always reported as a change.
+        description:
+          - When to write the secrets that Proxmox does not return. V(on_change) writes one that differs from the
+            stored one. A user's password is only written when its given value changes, so that a password which
+            its owner has chosen stays.
+          - V(on_create) only writes them when the item is created. V(always) writes them on every run, which is
+            always reported as a change.
+          - With O(api_host), V(on_change) compares with a hash of the last value that this controller has written,
+            in C(~/.local/state/baremetal-proxmox).
         type: str
-        choices: [on_create, always]
-        default: on_create
+        choices: [on_change, on_create, always]
+        default: on_change
 """
 
 EXAMPLES = r"""
@@ -101,7 +107,7 @@ EXAMPLES = r"""
       - userid: terraform@pve
         comment: Uses API tokens only
 
-- name: Change a password
+- name: Reset a password that its owner has changed
   baremetal.proxmox.user:
     config:
       - {userid: alice@pve, password: "{{ vault_alice }}", update_password: always}

@@ -1688,8 +1688,8 @@
     pve.pve_access_realm_sync_jobs: [{id: all, realm: sso, schedule: hourly, scope: both}]
     pve.pve_access_users: [{userid: alice@sso, password: canary-alice}, {userid: bob@pve}]
     pve.pve_access_tokens:
-      - {tokenid: bob@pve!one, secret_file: /root/token}
-      - {tokenid: bob@pve!two, secret_file: /root/token}
+      - {tokenid: bob@pve!one, secret_file: /root/token, privsep: false}
+      - {tokenid: bob@pve!two, secret_file: /root/token, privsep: false}
   errors:
     - >-
       pve1, pve2, pve3: pve_access_users[alice@sso].password: only valid in realms pam and pve, not in `sso`
@@ -2852,6 +2852,26 @@
     - >-
       pve1, pve2, pve3: pve_access_acls[/vms].ugid: ops@pve has no permissions, so ops@pve!cli has none either. Grant
       them to ops@pve, too, or set privsep: false for the token
+- name: a token without a role
+  set:
+    pve.pve_access_users: [{userid: bob@pve}]
+    pve.pve_access_tokens: [{tokenid: bob@pve!laptop}, {tokenid: bob@pve!all, privsep: false}]
+    pve.pve_access_acls: [{path: /, ugid: bob@pve, roleid: PVEAuditor}]
+  warnings:
+    - >-
+      pve1, pve2, pve3: pve_access_tokens[bob@pve!laptop]: bob@pve!laptop has no permissions. Grant it a role, or set
+      privsep: false
+- name: a password that differs each time
+  set:
+    pve.pve_access_users:
+      - {userid: ana@pve, password: "{{ 'a' * 8 }}"}
+      - {userid: ben@pve, password: "{{ 'number' ~ 999999999999 | random }}"}
+      - {userid: cat@pve, password: "{{ 'number' ~ 999999999999 | random }}", update_password: on_create}
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_access_users[1].password: differs each time that it is evaluated, so every run would replace
+      it. Use a fixed value or salt, or set update_password: on_create
+    - 'pve2, pve3: pve_access_users: differs from pve1. It must be the same on all nodes'
 - name: a pool with one copy
   set: {pve.pve_ceph_pools: [{name: scratch, size: 1, min_size: 1}]}
   warnings:

@@ -38,7 +38,14 @@ HARMLESS = {
     *("history_info", "history_record", "resources_info", "setup"),
 }
 # Modules that can write, with options that only read. The report is a file on the controller and in its archive.
-QUESTIONS = {"backup_server.mounted", "gateways.monitors", "release.remaining", "templates.converted", "report.files"}
+QUESTIONS = {
+    "verify.realms",
+    "backup_server.mounted",
+    "gateways.monitors",
+    "release.remaining",
+    "templates.converted",
+    "report.files",
+}
 QUESTIONS |= {"backup_server.copies", "server_settings.idle"}
 # Only on request, and never in site.yml
 QUESTIONS |= {"patch.write"}

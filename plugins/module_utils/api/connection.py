@@ -63,6 +63,10 @@ class Api:
         self.withdrawal: Any = None
         # as C(KIND IDENTITY), the items that a repair leaves alone, because a missing commit has changed them
         self.outdated: Collection[str] = ()
+        # findings about values that still differ after the changes, which fail the module at its end
+        self.unapplied: list[Any] = []
+        # in check mode, the records of applied secrets that a real run would write
+        self.unsaved: list[Any] = []
         # the guests that another tool manages, see resources/exclusion.py
         self.exclusion: Any = None
         self.on_ceph = on_ceph

@@ -42,6 +42,8 @@ class Wanted:
     absent: bool = False
     unwanted: Sequence[Item] = ()
     withdrawn: Sequence[Item] = ()
+    # whether the secrets of an existing item stay, whatever is given
+    keeps_secrets: bool = False
 
     def finding(self, option: str, problem: str, hint: str = "", **more: Any) -> Finding:
         return Finding(option, problem, hint, **more).inside(self.where)
@@ -219,8 +221,9 @@ def read_wanted(
         findings += problems
         if state == "deleted":
             values = resource.pick_removal_options(params)
-        always = params.get("update_password") == "always"
-        items.append(Wanted(identity, where, label, values, bool(params.get("recreate")), always))
+        when = params.get("update_password")
+        item = Wanted(identity, where, label, values, bool(params.get("recreate")), when == "always")
+        items.append(replace(item, keeps_secrets=True) if when == "on_create" else item)
     return items, findings
 
 

@@ -38,6 +38,8 @@ class Planner:
         self.allow = frozenset(allow)
         self.keep = frozenset(keep)
         self.warnings: list[Finding] = []
+        # resources/secrets/applied.py. Without it, a secret that the API does not tell counts as equal.
+        self.secrets: Any = None
 
     def plan(self, items: Sequence[Wanted], present: Mapping[str, Present]) -> list[Change]:
         """All changes in the order in which they have to be made. Raises one C(Refused) with every finding."""
@@ -239,12 +241,18 @@ class Planner:
             elif value != marker:
                 to_set[one.name] = value
             return
+        applied = self.secrets if one.stored and not item.keeps_secrets else None
         if value is None:
-            if marker if one.marker else item.always:
+            if marker if one.marker else (item.always or (applied and applied.is_set(one, present))):
                 to_unset.append(one.name)
             return
         same = self.resource.same_secret(one, value, marker) if marker else None
         if (one.marker and (not marker or same is False)) or (item.always and not same):
+            to_set[one.name] = value
+        elif same is None and applied and applied.differs(one, value, present):
+            if one.stored.precious:
+                hint = "To replace it, set update_password: always. To keep it, set update_password: on_create"
+                raise _refused(item, one.option, f"differs from the present one, {one.stored.precious}", hint)
             to_set[one.name] = value
 
     def _create(self, item: Wanted, hint: str = "") -> Change:

@@ -59,7 +59,8 @@ class Field:
     since, until  first version that knows it, and first that no longer does
     instead    what to use where it is not known
     generated  Proxmox fills it in at creation: C(replaced) leaves it alone when it is not mentioned
-    secret     written at creation, afterwards only with C(update_password: always); never read, never shown
+    secret     never shown, and written when C(update_password) says so
+    stored     where Proxmox keeps a secret that its API does not tell (resources/secrets/places.py)
     marker     the API tells whether this secret is set, by any value under its name
     readable   the API tells this secret itself: it is always compared, and still never shown
     hides      the field that would show this secret, where the user has given it as one
@@ -91,6 +92,7 @@ class Field:
     instead: str | None = None
     generated: bool = False
     secret: bool = False
+    stored: Any = None
     marker: bool = False
     readable: bool = False
     hides: str | None = None
@@ -108,7 +110,7 @@ class Field:
     def __post_init__(self) -> None:
         if not self.doc:
             raise ValueError(f"{self.name}: not documented")
-        if (self.marker or self.readable or self.hides) and not self.secret:
+        if (self.marker or self.readable or self.hides or self.stored) and not self.secret:
             raise ValueError(f"{self.name}: only a secret has a marker")
         if self.secret and (self.default is not None or self.generated):
             raise ValueError(f"{self.name}: a secret has no default")
@@ -442,8 +444,8 @@ class Resource:
         if fixed and self.recreatable:
             result["recreate"] = {"type": "bool", "default": False}
         if any(one.secret and not (one.readable or one.transient) for one in self.fields):
-            choices = ["on_create", "always"]
-            result["update_password"] = {"type": "str", "choices": choices, "default": "on_create"}
+            choices = ["on_change", "on_create", "always"]
+            result["update_password"] = {"type": "str", "choices": choices, "default": "on_change"}
         for name in (name for name in result if _SOUNDS_SECRET.search(name)):
             # Ansible warns of what it takes for a secret, unless told that it is none
             result[name].setdefault("no_log", False)
@@ -500,6 +502,10 @@ class Resource:
     def gathered(self, present: Any) -> Item:
         """An existing item without the settings that are not understood as a whole."""
         return {name: value for name, value in present.config(self).items() if name not in present.unknown}
+
+    def state_consents(self, present: Any) -> Item:
+        """Return the defaults that a gathered inventory has to spell out, because only that accepts their risk."""
+        return {}
 
     def in_inventory(self, row: Mapping[str, Any]) -> bool:
         """Whether a gathered inventory lists an existing item. No note mentions the others."""

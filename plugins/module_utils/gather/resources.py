@@ -133,7 +133,8 @@ def _without_defaults(resource: Resource, one: Present) -> Item:
     variant = resource.variants[one.label]
     optional = [resource.field(name) for name in variant.names if name not in variant.needed]
     defaults = {field.option: resource.default(variant, field) for field in optional}
-    return {name: value for name, value in resource.gathered(one).items() if value != defaults.get(name)}
+    item = {name: value for name, value in resource.gathered(one).items() if value != defaults.get(name)}
+    return item | resource.state_consents(one)
 
 
 def _secret(resource: Resource, one: Present, option: str, index: int) -> dict[str, Any]:

@@ -22,7 +22,7 @@ from ..core.resource import Resource
 from . import postponing
 from .index import DEFINITIONS
 from .relations.state import Forecast
-from .run import ResourceModule, as_dict
+from .run import ResourceModule, as_dict, require_applied
 
 if TYPE_CHECKING:
     from . import shipped
@@ -103,6 +103,9 @@ class Connections:
         # what this checkout would undo. For a repair, see Api.outdated.
         self.undone: list[Finding] = []
         self.outdated: set[str] = set()
+        # see Api
+        self.unapplied: list[Finding] = []
+        self.unsaved: list[Any] = []
 
     def find_withdrawal(self, module: str) -> Any:
         return next((one for one in self.withdrawals.values() if one.manages(module)), None)
@@ -155,6 +158,7 @@ class Part:
         self.memory = connections.memory
         self.withdrawal = connections.find_withdrawal(name)
         self.outdated = connections.outdated
+        self.unapplied, self.unsaved = connections.unapplied, connections.unsaved
         # see Api.exclusion
         self.exclusion: Any = None
         self.given = given
@@ -184,6 +188,7 @@ class Part:
         api.planned, api.skipped, api.forecast = planned, self.skipped, self.forecast
         api.memory, api.exclusion = self.memory, self.exclusion
         api.withdrawal, api.outdated = self.withdrawal, self.outdated
+        api.unapplied, api.unsaved = self.unapplied, self.unsaved
         return api
 
 
@@ -293,12 +298,14 @@ class Batch:
             self._run(part, **({"unlisted": True} if part in leftover else {}))
             self.results[part.name].pop("left", None)
         self.connections.forecast.caution(self.connections.module.warn)
-        return {
+        result = {
             "changed": any(one["changed"] for one in self.results.values()),
             "modules": self.results,
             "notes": self.notes,
             "diff": [one.pop("diff") for one in self.results.values() if "diff" in one],
         }
+        require_applied(self.connections.unapplied, result)
+        return result
 
     def survey(self, failures: list[ProxmoxError]) -> dict[str, Any]:
         """C(result) in check mode, without the parts that fail.

@@ -20,6 +20,7 @@ from typing import Any
 from ..core.findings import Finding, Invalid
 from ..core.kinds import BOOL, INT, PATH, Kind
 from ..core.resource import Field, Item, Resource, Variant
+from .secrets.places import Place, in_file
 
 _OTEL = (
     "port disable otel-protocol otel-path otel-timeout otel-headers otel-verify-ssl otel-max-body-size"
@@ -111,7 +112,9 @@ class MetricServer(Resource):
         Field("influxdbproto", "Transport protocol.", default="udp", choices=["udp", "http", "https"]),
         Field("organization", "InfluxDB organization.", narrow=True),
         Field("bucket", "InfluxDB bucket or database.", narrow=True),
-        Field("token", "InfluxDB access token.", secret=True),
+        Field(
+            "token", "InfluxDB access token.", secret=True, stored=Place(in_file("/etc/pve/priv/metricserver/{}.pw"))
+        ),
         Field("api-path-prefix", "Path prefix of the InfluxDB API.", narrow=True),
         Field("max-body-size", "Maximum request size in bytes.", INT, default=25_000_000, limits=(1, 2**40)),
         Field("verify-certificate", "Verify the server's certificate.", BOOL, default=True),

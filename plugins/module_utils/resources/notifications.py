@@ -23,6 +23,7 @@ from ..core.resource import Field, Item, Resource, Variant
 from . import versions
 from .match_expression import EXPRESSION
 from .match_expression import SEVERITIES as _SEVERITIES
+from .secrets.places import Place, in_section
 
 _ID: dict[str, Any] = {
     "pattern": r"[A-Za-z][A-Za-z0-9_-]+",
@@ -75,6 +76,19 @@ SEVERITIES = texts("severities", _read_severities)
 _KEEP = {"type": "list", "elements": "str", "default": []}
 
 
+def stored_in(path: str, fields: Iterable[Field]) -> tuple[Field, ...]:
+    """Return the fields with their secrets in this file (the private configurations of proxmox-notify)."""
+    found = []
+    for one in fields:
+        encode = _list_pairs if one.kind is PAIRS else str
+        found.append(replace(one, stored=Place(in_section(path, one.name), encode)) if one.secret else one)
+    return tuple(found)
+
+
+def _list_pairs(pairs: Mapping[str, str]) -> str:
+    return "\n".join(sorted(_write_pairs(pairs)))
+
+
 class NotificationTarget(Resource):
     name = "notification target"
     plural = "notification targets"
@@ -122,7 +136,7 @@ class NotificationTarget(Resource):
     reported = ("origin",)
     key = Field("name", "Name of the target.", **_ID)
     discriminator = Field("type", "Type of the target.", choices=["gotify", "sendmail", "smtp", "webhook"])
-    fields = (
+    fields: ClassVar[Sequence[Field]] = (
         Field("comment", "Comment."),
         Field("disable", "Disable the target.", BOOL, default=False),
         Field("mailto", "Email addresses of the recipients.", texts("addresses")),
@@ -143,6 +157,7 @@ class NotificationTarget(Resource):
         Field("body", "HTTP body.", BODY),
         Field("secret", "Secrets for the URL, headers and body, by name.", PAIRS, secret=True, marker=True),
     )
+    fields = stored_in("/etc/pve/priv/notifications.cfg", fields)
     variants = {
         "gotify": Variant(required="server", optional="token comment disable", at_creation="token"),
         "sendmail": Variant(optional="mailto mailto-user from-address author comment disable"),

@@ -10,6 +10,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import replace
+from functools import cached_property
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -40,6 +41,7 @@ _ATTEMPTS = 8
 _RACE = re.compile(
     r"already (exists|defined|in use|used)|exists already|detected modified configuration|checksum mismatch"
 )
+_UNAPPLIED = "The state gathered shows what Proxmox has stored"
 
 
 class _Module(Module):
@@ -152,6 +154,7 @@ class ResourceModule:
         try:
             result = in_turn(lambda: run_task(self, module, api, wanted), module.warn)
             api.forecast.caution(module.warn)
+            require_applied(api.unapplied, result)
             return result
         finally:
             api.close()
@@ -248,10 +251,13 @@ class Run:
         if changes and not self.module.check_mode:
             self._apply(wanted, changes)
             after = self._read()
+            if self.secrets:
+                self.secrets.note(changes, after)
             self._hide(wanted, after)
-            self.compare(wanted, after)
+            self.api.unapplied += self.compare(wanted, after)
             if self.api.memory:
                 self.api.memory.forget_departed(self.resource, after)
+        self._record_secrets()
         if self.api.withdrawal and self.api.installed:
             self.api.withdrawal.observe(self.resource, present, present if self.module.check_mode else after)
         if self.api.forecast:
@@ -267,6 +273,23 @@ class Run:
         if unlisted is not None:
             result["left"] = len(left)
         return result
+
+    @cached_property
+    def secrets(self) -> Any:
+        for one in self.resource.fields if self.api.installed else ():
+            if one.stored:
+                return one.stored.open_record(self.resource, self.api, self.module.warn)
+        return None
+
+    def _record_secrets(self) -> None:
+        """A run without changes makes no other call than the comparison, which therefore has to record them, too."""
+        if not self.secrets:
+            return
+        self.secrets.warn_of_unproven()
+        if self.module.check_mode:
+            self.api.unsaved.append(self.secrets)
+        else:
+            self.secrets.save()
 
     def review_withdrawal(self, state: str, wanted: Sequence[Wanted]) -> None:
         """Let the withdrawal find its doubts, ahead of the changes of all modules."""
@@ -321,6 +344,7 @@ class Run:
         if self.api.memory and state == "overridden":
             keep += self.api.memory.keep_objects(self.resource, unlisted.difference(keep))
         self.planner = self.make_planner(state, params.get("allow_remove") or (), keep)
+        self.planner.secrets = self.secrets
         changes = self.planner.plan(wanted, present)
         judge(self.module, self.planner.warnings)
         return changes
@@ -598,12 +622,19 @@ class Run:
         fields = {name: self.resource.field(name) for name in change.to_set}
         self.write(change, {name: change.text(fields[name], v) for name, v in change.to_set.items()})
 
-    def compare(self, wanted: list[Wanted], present: Mapping[str, Present]) -> None:
-        """Says so when Proxmox took a value and made something else of it."""
-        with collecting(self.module.warn) as warn:
-            for item in wanted:
-                if rest := self.planner.leftover(item, present.get(item.key)):
-                    warn(item.finding("", f"still differs after the change: {rest}"))
+    def compare(self, wanted: Sequence[Wanted], present: Mapping[str, Present]) -> list[Finding]:
+        """Return the values that Proxmox took and made something else of."""
+        findings = []
+        for item in wanted:
+            if rest := self.planner.leftover(item, present.get(item.key)):
+                findings.append(item.finding("", f"still differs after the change: {rest}", _UNAPPLIED))
+        return findings
+
+
+def require_applied(findings: Sequence[Finding], result: Mapping[str, Any]) -> None:
+    """C(result): that of the module, which has made all its changes."""
+    if findings:
+        raise ProxmoxError("\n".join(f"{one}." for one in dict.fromkeys(findings)), **result)
 
 
 def _staying(wanted: Sequence[Wanted]) -> list[Wanted]:

@@ -24,6 +24,7 @@ from ..guests import content_types
 from ..node import ceph_keys
 from . import guest_references, in_use, multipath, retention, storage_keys, storage_mounts
 from .cluster import Node
+from .secrets.places import Place, identify_key, in_file, read_fingerprint, read_keyring, read_storage_password
 from .versions import on_all_nodes
 
 # What each plugin of PVE::Storage declares in plugindata(). Anything else it drops with a warning in a log.
@@ -316,7 +317,7 @@ class Storage(Resource):
             choices=["default", "2.0", "2.1", "3", "3.0", "3.11"],
         ),
         Field("username", "User name. For Ceph, the client ID without C(client.)."),
-        Field("password", "Password of O(config[].username).", secret=True),
+        Field("password", "Password of O(config[].username).", secret=True, stored=Place(read_storage_password)),
         Field(
             "portal",
             "iSCSI portal (address or host name with optional port).",
@@ -385,7 +386,13 @@ class Storage(Resource):
             meaning="an address or host name",
         ),
         Field("krbd", "Map RBD images through the kernel module, for VMs too.", BOOL, default=False),
-        Field("keyring", "Content of the Ceph keyring for O(config[].username).", TEXT, secret=True),
+        Field(
+            "keyring",
+            "Content of the Ceph keyring for O(config[].username).",
+            TEXT,
+            secret=True,
+            stored=Place(read_keyring),
+        ),
         Field("fuse", "Mount CephFS through FUSE instead of the kernel client.", BOOL, default=False),
         Field("fs-name", "Name of the CephFS.", pattern=r"[A-Za-z][A-Za-z0-9_-]+", meaning="the name of a CephFS"),
         Field("blocksize", "Block size of new ZFS volumes, a power of two such as V(16k).", SIZE),
@@ -428,19 +435,21 @@ class Storage(Resource):
                 " there is none.",
                 "Without this key, the backups cannot be restored. Proxmox stores it in C(/etc/pve/priv/storage). Keep a copy"
                 " elsewhere.",
-                "Only O(config[].update_password=always) replaces a key. On a node, the module first saves the old key in that"
-                " directory as C(STORAGE.enc.DIGEST).",
+                "Another key is refused, unless O(config[].update_password) is set. With V(always), a module on a node first"
+                " saves the old key in that directory as C(STORAGE.enc.DIGEST).",
             ],
             JSON,
             secret=True,
+            stored=Place(read_fingerprint, identify_key, precious="which the earlier backups need"),
             marker=True,
         ),
         Field(
             "master-pubkey",
             "Public RSA key of at least 3072 bits (PEM, Base64-encoded) that encrypts a copy of the encryption key for"
-            " recovery. With O(api_host), only O(config[].update_password=always) replaces it.",
+            " recovery.",
             TEXT,
             secret=True,
+            stored=Place(in_file("/etc/pve/priv/storage/{}.master.pem")),
             marker=True,
         ),
         Field("skip-cert-verification", "Do not verify the certificate of the ESXi host.", BOOL, default=False),

@@ -266,6 +266,7 @@ ORDER = (
     "verify_servers.node_messages",
     "verify_servers.server_messages",
     "verify.grants",
+    "verify.realms",
     "verify.verdict",
     "before_guest_system.tasks",
     "guests.keys",

@@ -180,6 +180,7 @@ REGISTERED = {
     "__pve_verify",
     "__pve_verify_grants",
     "__pve_verify_host",
+    "__pve_verify_realms",
     "__pve_verify_servers",
     "__pve_verify_servers_health",
     "__pve_verify_servers_node_messages",

@@ -19,7 +19,6 @@ from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.guests.values import get_switch
 from ...module_utils.health import ceph as ceph_health
 from ...module_utils.health.check import Consumer, Policy, Severity
-from ...module_utils.health.rows.access import Leftover
 from ...module_utils.health.rows.backups import FutureBackups, first_of
 from ...module_utils.health.rows.machine import Unread
 from ...module_utils.health.sources.machine import bonds_in
@@ -38,7 +37,18 @@ from ..validation import handover
 from ..verify.findings import examine_cluster
 from ..verify.outcome import Outcome, outcome_of
 from ..verify.summary import summary_lines
-from . import backup, guest, guest_system, health_policy, members, rejoining, result_files, tracking, verify_servers
+from . import (
+    backup,
+    guest,
+    guest_system,
+    health_policy,
+    members,
+    rejoining,
+    result_files,
+    tracking,
+    verify_access,
+    verify_servers,
+)
 from .context import SEEN, Data, Host, cached, node_of
 from .model import Call, Phase, Problem, Work
 
@@ -227,7 +237,7 @@ def _outcome(host: Host, consumer: Consumer) -> Outcome:
     for name, node in _nodes(host).items():
         for bond in bonds_in(node):
             examination.judge(bond, name, node["hostname"], only_warn=not verify_servers.on_request(host))
-    _examine_grants(host, examination)
+    verify_access.examine(_members(host), examination)
     others = list(verify_servers.failed_messages(host))
     if not host.run.check_mode:
         others += backup.unproven(host, _nodes(host), skipped=_skips(host, "backup"))
@@ -241,14 +251,6 @@ def _outcome(host: Host, consumer: Consumer) -> Outcome:
     outcome = _told(host, examination)
     outcome.failures += others
     return outcome
-
-
-def _examine_grants(host: Host, examination: Examination) -> None:
-    for member in _members(host):
-        for answer in member.answer("verify.grants").get("results", ()):
-            for one in answer.get("undeclared", ()):
-                if one["former"] and not one["shared"]:
-                    examination.judge(Leftover(one["kind"], one["id"]), answer["item"])
 
 
 def _examine_dates(host: Host, examination: Examination, reported: Collection[str]) -> None:
@@ -302,17 +304,12 @@ def usage(host: Host) -> Work:
 
 @PHASE.step("planned_changes", reads=True)
 def grants(host: Host) -> Work:
-    """Each node reads its own record. One of them also asks for the cluster and the backup servers."""
-    if not verify_servers.on_request(host) or host.name not in _answering(host):
-        return
-    scopes = {host.name: [tracking.NODE]}
-    if host.name == next(name for name in _answering(host) if name in host.run.play):
-        scopes[host.name].append(tracking.CLUSTER)
-        for name in verify_servers.healths(host):
-            scopes.setdefault(name, []).append(tracking.SERVER)
-    for name, own in scopes.items():
-        requests = [tracking.survey_grants(host.run.host(name), scope) for scope in own]
-        yield Call({"steps": [], "tracking": requests}, on=name)
+    return verify_access.ask_for_grants(host, _answering(host))
+
+
+@PHASE.step("resources", reads=True)
+def realms(host: Host) -> Work:
+    return verify_access.ask_for_realms(host, _answering(host))
 
 
 def _have_all_joined(host: Host) -> bool:

@@ -8,13 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any, TypeVar
 
 from ...module_utils.core import deprecated
 from ...module_utils.core.findings import Finding
 from ...module_utils.resources.all import RESOURCES
 from ..common.findings import Place, looks_secret
-from . import lae, presence
+from . import lae, presence, random_secrets
 from .proposals import proposal
 from .removed import REMOVED, find_removed
 from .specs import Specs
@@ -126,6 +127,9 @@ class Reader:
                 of_defaults += reading.findings
             elif variable in given or specs.roles[variable] not in self.skipped:
                 own += reading.findings
+        for variable in sorted(given & random_secrets.COMPARED.keys()):
+            find = partial(list, random_secrets.find(values, variable))
+            own += self._once("random secrets", [variables[variable]], find)
         # a default that depends on a broken variable adds nothing
         self.findings += [replace(one, host=name) for one in own or of_defaults]
         return Host(

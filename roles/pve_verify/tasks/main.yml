@@ -12,14 +12,22 @@
     - name: Test the notification targets
       ansible.builtin.import_tasks: messages.yml
 
-- name: Look for access that the inventory no longer grants
-  baremetal.proxmox.step: {name: verify.grants, item: "{{ item }}"}
-  loop: "{{ query('baremetal.proxmox.decided', 'verify.grants') }}"
-  delegate_to: "{{ item }}"
-  register: __pve_verify_grants
+- name: Check the access
   # The verdict reports a host that does not answer
   ignore_unreachable: true
   any_errors_fatal: false
+  block:
+    - name: Look for access that the inventory no longer grants
+      baremetal.proxmox.step: {name: verify.grants, item: "{{ item }}"}
+      loop: "{{ query('baremetal.proxmox.decided', 'verify.grants') }}"
+      delegate_to: "{{ item }}"
+      register: __pve_verify_grants
+
+    - name: Read how the realms connect to their directories
+      baremetal.proxmox.step: {name: verify.realms, item: "{{ item }}"}
+      loop: "{{ query('baremetal.proxmox.decided', 'verify.realms') }}"
+      delegate_to: "{{ item }}"
+      register: __pve_verify_realms
 
 - name: Look for problems
   baremetal.proxmox.step: {name: verify.verdict}

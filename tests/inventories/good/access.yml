@@ -32,7 +32,7 @@ pve:
       - {userid: terraform@pve}
     pve_access_tokens:
       - {tokenid: terraform@pve!rack1, secret_file: /root/terraform.token, regenerate: lost}
-      - {tokenid: root@pam!backup}
+      - {tokenid: root@pam!backup, privsep: false}
     pve_access_pools:
       - {poolid: prod/web, vms: [100, 101], storage: local}
       - {poolid: prod}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Access that outlasts its line in the inventory."""
+"""Access that outlasts its line in the inventory, and passwords that travel unprotected."""
 
 from __future__ import annotations
 
@@ -36,3 +36,25 @@ def granted(reading: Leftover, _context: Context) -> Faults:
     identity = "/".join(reading.identity.replace("/", " ").split())
     names = {"kind": reading.kind, "identity": identity}
     yield Fault("No longer in the inventory, but still in force:", names, item=f"{reading.kind} {reading.identity}")
+
+
+@dataclass(frozen=True)
+class UnverifiedRealm:
+    """A realm of the inventory whose item does not accept C(risk)."""
+
+    realm: str
+    risk: str
+
+
+@ROWS.add(
+    "ldap/{realm}",
+    UnverifiedRealm,
+    title="A realm does not verify its directory server, and its item does not say so",
+    advice="Set mode: ldaps and verify: true in its item. To accept the risk, set mode: ldap or verify: false",
+    left_out={
+        Consumer.WATCH: "The monitor does not know the inventory",
+        Consumer.REPORT: "Only verify.yml reads the realms",
+    },
+)
+def ldap(reading: UnverifiedRealm, _context: Context) -> Faults:
+    yield Fault(f"realm {reading.realm}: {reading.risk}", {"realm": reading.realm})

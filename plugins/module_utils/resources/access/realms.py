@@ -21,8 +21,10 @@ from urllib.parse import quote
 from ...core.findings import Finding, expected, listed
 from ...core.kinds import BOOL, CALENDAR, INT, SET, STR, Kind, one_of, properties, read_bool, split_list
 from ...core.resource import Field, Item, Variant
+from ..secrets.places import Place, in_file
 from .common import REALM, USERS, AccessResource, caller, kind
 from .directories import GROUPS, group_realm, realm_of
+from .directory_connection import DirectoryRealm
 
 _SCOPES = ["users", "groups", "both"]
 _VANISHED = ["acl", "entry", "properties"]
@@ -87,7 +89,7 @@ _TYPES: dict[str | None, Variant] = {
 }
 
 
-class Realm(AccessResource):
+class Realm(DirectoryRealm, AccessResource):
     name = "realm"
     plural = "authentication realms"
     module = "realm"
@@ -162,15 +164,30 @@ class Realm(AccessResource):
         Field("server1", "Address or host name of the directory server.", **_HOST),
         Field("server2", "Address or host name of the fallback server.", **_HOST),
         Field("port", "Port of the server, if it is not the default port.", INT, limits=(1, 65535)),
-        Field("mode", "Encryption of the connection.", default="ldap", choices=["ldap", "ldaps", "ldap+starttls"]),
+        Field(
+            "mode",
+            "Encryption of the connection. A new realm gets V(ldaps), or V(ldap+starttls) for port 389.",
+            default="ldap",
+            choices=["ldap", "ldaps", "ldap+starttls"],
+        ),
         Field("sslversion", "TLS version.", choices=["tlsv1", "tlsv1_1", "tlsv1_2", "tlsv1_3"]),
-        Field("verify", "Verify the certificate of the server.", BOOL, default=False),
+        Field(
+            "verify",
+            "Verify the certificate of the server. A new realm does, unless this is V(false).",
+            BOOL,
+            default=False,
+        ),
         Field("capath", "File or directory with CA certificates on the nodes.", default="/etc/ssl/certs"),
         Field("cert", "Path of the client certificate on the nodes."),
         Field("certkey", "Path of the key of the client certificate on the nodes."),
         Field("base_dn", "Base DN for users.", narrow=True),
         Field("bind_dn", "DN that Proxmox binds as. Anonymous if unset.", narrow=True),
-        Field("password", "Password of O(config[].bind_dn).", secret=True),
+        Field(
+            "password",
+            "Password of O(config[].bind_dn).",
+            secret=True,
+            stored=Place(in_file("/etc/pve/priv/realm/{}.pw")),
+        ),
         Field("domain", "Active Directory domain.", pattern=r"\S+", meaning="a domain"),
         Field("user_attr", "Attribute with the user name.", pattern=r"\S{2,}", meaning="an attribute name"),
         Field("filter", "LDAP filter for users.", narrow=True),
@@ -284,6 +301,7 @@ class Realm(AccessResource):
             yield Finding("type", f"only the built-in realm {item['type']} has this type")
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from self.list_unverified(changes)
         removed = [change for change in changes if change.action == "delete"]
         users = Counter(row["userid"].rpartition("@")[2] for row in api.get(USERS)) if removed else {}
         for change in removed:

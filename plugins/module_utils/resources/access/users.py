@@ -22,6 +22,7 @@ from ...core.findings import Finding, listed
 from ...core.kinds import BOOL, SET, split_list
 from ...core.resource import Field, Item, Reference
 from ..member_lists import WHOLE_NOTE, MemberList
+from ..secrets.places import USER_PASSWORD
 from . import privileges
 from .common import ACL, EXPIRE, NAME, ROOT, USER, USERS, Emptied, caller
 from .directories import Directories, realm_of
@@ -206,7 +207,7 @@ class User(Emptied):
       - userid: terraform@pve
         comment: Uses API tokens only
 
-- name: Change a password
+- name: Reset a password that its owner has changed
   baremetal.proxmox.user:
     config:
       - {userid: alice@pve, password: "{{ vault_alice }}", update_password: always}
@@ -245,6 +246,7 @@ class User(Emptied):
                 "An API token cannot change the password of an existing user.",
             ],
             secret=True,
+            stored=USER_PASSWORD,
             pattern=r"(?s).{8,64}",
             meaning="8 to 64 characters",
         ),

@@ -21,11 +21,11 @@ from ...node.files import write
 from ...node.machine import Machine
 
 _PRIVATE = "/etc/pve/priv"
-_FORMATS = {"guests": Format(), "images": Format(), "rebuilds": Format(), "tokens": Format()}
+_FORMATS = {"guests": Format(), "images": Format(), "rebuilds": Format(), "tokens": Format(), "secrets": Format()}
 
 
 class Records:
-    """C(subject): V(guests), V(images), V(rebuilds) or V(tokens)."""
+    """C(subject): V(guests), V(images), V(rebuilds), V(tokens) or V(secrets)."""
 
     def __init__(self, api: Api, subject: str) -> None:
         self.machine = Machine()
@@ -60,7 +60,7 @@ class Records:
         self.read(name)
         file = self.machine.path(self.path(name))
         with writing(file):
-            file.parent.mkdir(exist_ok=True)
+            file.parent.mkdir(parents=True, exist_ok=True)
         write(file, json.dumps(self._format.stamp(data)) + "\n", 0o600)
 
     def drop(self, name: str) -> None:

@@ -22,6 +22,7 @@ from ..access.acl import PATH, AclEntry
 from ..access.common import ACL, EXPIRE, ROOT, Held, split_token
 from ..access.tokens import SECRET, ApiToken, Keep
 from ..relations import losses, mirrors, prediction
+from ..secrets.places import USER_PASSWORD
 from . import permissions
 from .common import AUTHID, COMMENT, SAFE, USERID, BackupServerResource
 from .contents import snapshots
@@ -67,7 +68,12 @@ class User(Held, BackupServerResource):
         Field("firstname", "First name.", **_PERSONAL),
         Field("lastname", "Last name.", **_PERSONAL),
         Field("email", "Email address for notifications.", **_PERSONAL),
-        Field("password", "Password, 8 to 64 characters. Only for users in the C(pbs) realm.", secret=True),
+        Field(
+            "password",
+            "Password, 8 to 64 characters. Only for users in the C(pbs) realm.",
+            secret=True,
+            stored=USER_PASSWORD,
+        ),
     )
     protected = frozenset({ROOT})
     fresh = ({"userid": ROOT, "comment": "Superuser"},)

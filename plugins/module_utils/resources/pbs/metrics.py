@@ -11,6 +11,7 @@ from typing import Any
 
 from ...core.kinds import BOOL, INT
 from ...core.resource import Field, Item, Variant
+from ..secrets.places import Place, in_section
 from .common import COMMENT, ID, BackupServerResource
 
 
@@ -45,7 +46,12 @@ class ServerMetrics(BackupServerResource):
         ),
         Field("organization", "InfluxDB organization.", default="proxmox"),
         Field("bucket", "InfluxDB bucket or database.", default="proxmox"),
-        Field("token", "InfluxDB access token.", secret=True),
+        Field(
+            "token",
+            "InfluxDB access token.",
+            secret=True,
+            stored=Place(in_section("/etc/proxmox-backup/metricserver.cfg", "token")),
+        ),
         Field("max-body-size", "Maximum request size in bytes.", INT, default=25_000_000, limits=(1, 2**40)),
         Field("verify-tls", "Verify the server's certificate.", BOOL, default=True),
         Field("host", "Address or host name with the port.", pattern=r"\S+:\d{1,5}", meaning="HOST:PORT"),

@@ -36,6 +36,9 @@ class ServerTarget(BackupServerResource, notifications.NotificationTarget):
 
     path = "/config/notifications/endpoints/{type}"
     listing = "/config/notifications/targets"
+    fields = notifications.stored_in(
+        "/etc/proxmox-backup/notifications-priv.cfg", notifications.NotificationTarget.fields
+    )
     variants = {
         **notifications.NotificationTarget.variants,
         "webhook": replace(notifications.NotificationTarget.variants["webhook"], since=(3, 3)),

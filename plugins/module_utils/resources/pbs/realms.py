@@ -10,13 +10,16 @@ C(capath) or C(username-claim) ignores them.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ...core.findings import Finding
 from ...core.kinds import BOOL, INT, LIST, PATH, SET, STR, properties, read_bool
 from ...core.resource import Field, Item, Variant
 from ..access import realms
+from ..access.directory_connection import DirectoryRealm
+from ..secrets.places import Place, in_json
 from .common import COMMENT, SAFE, BackupServerResource
 
 _DIRECTORY = (
@@ -28,7 +31,7 @@ _SYNC = properties("sync options", {"enable-new": read_bool, "remove-vanished": 
 _WORDS = replace(LIST, write=" ".join)
 
 
-class ServerRealm(BackupServerResource):
+class ServerRealm(DirectoryRealm, BackupServerResource):
     name = "realm"
     plural = "authentication realms"
     module = "pbs_realm"
@@ -83,7 +86,12 @@ class ServerRealm(BackupServerResource):
         ),
         Field("user-attr", "Attribute with the user name."),
         Field("bind-dn", "DN that the backup server binds as. Anonymous if unset."),
-        Field("password", "Password of O(config[].bind_dn).", secret=True),
+        Field(
+            "password",
+            "Password of O(config[].bind_dn).",
+            secret=True,
+            stored=Place(in_json("/etc/proxmox-backup/ldap_passwords.json")),
+        ),
         Field("filter", "LDAP filter for users."),
         Field(
             "user-classes",
@@ -116,6 +124,10 @@ class ServerRealm(BackupServerResource):
             fixed="username-claim",
         ),
     }
+
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        yield from self.list_unverified(changes)
 
     def has_secret(self, secret: Field, item: Item, row: Mapping[str, Any]) -> bool:
         return bool(item.get("bind_dn")) if secret.name == "password" else super().has_secret(secret, item, row)

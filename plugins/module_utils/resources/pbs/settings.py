@@ -13,6 +13,7 @@ from typing import Any
 from ...core.findings import Finding, listed
 from ...core.kinds import BOOL, FINGERPRINT, INT
 from ...core.resource import Field, Item
+from ..secrets.places import Place, in_section, to_base64
 from .common import AUTHID, COMMENT, ID, RATES, TEXTS, USERID, BackupServerResource, too_new
 
 _FINGERPRINT = Field(
@@ -59,7 +60,13 @@ class Remote(BackupServerResource):
         ),
         Field("port", "Port of the server.", INT, default=8007, limits=(1, 65535)),
         Field("auth-id", "User or API token on the server, such as V(sync@pbs!pull).", required=True, **AUTHID),
-        Field("password", "Password of the user, or secret of the API token.", required=True, secret=True),
+        Field(
+            "password",
+            "Password of the user, or secret of the API token.",
+            required=True,
+            secret=True,
+            stored=Place(in_section("/etc/proxmox-backup/remote.cfg", "password"), to_base64),
+        ),
         _FINGERPRINT,
         COMMENT,
         Field("use-node-proxy", "Connect through the HTTP proxy of this server.", BOOL, default=False, since=(4, 1, 6)),
@@ -151,7 +158,13 @@ class S3Endpoint(BackupServerResource):
             meaning="an address or a host name, without scheme, port and path",
         ),
         Field("access-key", "Access key ID.", required=True),
-        Field("secret-key", "Secret access key.", required=True, secret=True),
+        Field(
+            "secret-key",
+            "Secret access key.",
+            required=True,
+            secret=True,
+            stored=Place(in_section("/etc/proxmox-backup/s3.cfg", "secret-key")),
+        ),
         Field(
             "region",
             "Region of the buckets.",

@@ -173,7 +173,7 @@ class _SdnRun:
         view = View.read(self.api, self.immediate)
         after = {option: view.present(option) for option in TABLES}
         for option, run in self.runs.items():
-            run.compare(self.wanted[option] or [], after[option])
+            self.api.unapplied += run.compare(self.wanted[option] or [], after[option])
         for text in self.stage.warnings:
             self.module.warn(text)
         return after

@@ -54,6 +54,9 @@ def track(
 ) -> Outcome:
     """C(waiting): the scopes whose records a later step writes."""
     found = Outcome(refusals=list(map(str, connections.list_refusals())))
+    if may_write and not found.refusals and any(options.get("write") for options in requests):
+        for secrets in connections.unsaved:
+            secrets.save()
     for options in requests:
         request = Request(**options)
         try:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
 from ....module_utils.core import lasting
@@ -14,6 +15,7 @@ from ....module_utils.core.findings import Finding, did_you_mean, missing
 from ....module_utils.core.kinds import SET
 from ....module_utils.resources.access.common import ROOT
 from ....module_utils.resources.access.directories import group_realm, realm_of
+from ....module_utils.resources.access.directory_connection import describe_risk, is_accepted
 from ....module_utils.resources.access.realms import Realm, RealmSyncJob
 from ....module_utils.resources.access.users import PRIVILEGES, ROLES, User
 from ....module_utils.resources.pbs.realms import ServerRealm
@@ -47,21 +49,16 @@ def directories(inventory: Inventory) -> Iterator[Finding]:
 
 
 def directory_connections(inventory: Inventory) -> Iterator[Finding]:
-    """Proxmox defaults to plain LDAP, and verifies no certificate."""
+    """The modules and verify.yml judge the realms whose items do not say."""
     for host in inventory.all():
         for resource in (Realm(), ServerRealm()):
             if not host.get(resource.variable) or host.get(resource.state_variable) == "deleted":
                 continue
             for name, realm in readable(host, resource).items():
-                is_plain = realm.get("mode") in (None, "ldap")
-                if realm.get("type") not in ("ad", "ldap") or (realm.get("verify") and not is_plain):
-                    continue
-                problem = "without verify, whoever poses as the directory server receives the passwords of its users"
-                hint = "Set verify: true, and capath for a private CA"
-                if is_plain:
-                    problem = "with plain LDAP, Proxmox's default, passwords cross the network unencrypted"
-                    hint = "Set mode: ldaps and verify: true"
-                yield design_warning("ldap-unverified", Place(host.name, f"{resource.variable}[{name}]"), problem, hint)
+                risk = describe_risk({"mode": "ldaps", **realm}) if is_accepted(realm) else None
+                if risk:
+                    place = Place(host.name, f"{resource.variable}[{name}]")
+                    yield design_warning("ldap-unverified", place, risk, "Set mode: ldaps and verify: true")
 
 
 def revoked(inventory: Inventory) -> Iterator[Finding]:
@@ -161,4 +158,27 @@ def token_permissions(inventory: Inventory) -> Iterator[Finding]:
                 )
 
 
-RULES = (directories, directory_connections, revoked, roles, secret_files, lost_secrets, token_permissions)
+def tokens_without_role(inventory: Inventory) -> Iterator[Finding]:
+    """A token with privilege separation inherits nothing, and those of a backup server always have it."""
+    for host in inventory.all():
+        for prefix in ("pve_access", "pbs_server"):
+            granted = {str(entry.get("ugid")) for _place, entry in _items(host, f"{prefix}_acls", "path")}
+            for place, item in _items(host, f"{prefix}_tokens", "tokenid"):
+                token = str(item.get("tokenid"))
+                if "!" not in token or token in granted or read_switch(item.get("privsep")) is False:
+                    continue
+                hint = "Grant it a role, or set privsep: false" if prefix == "pve_access" else "Grant it a role"
+                problem, general = f"{token} has no permissions", "the token has no permissions"
+                yield replace(place.finding(problem, hint, warning=True), general=general)
+
+
+RULES = (
+    directories,
+    directory_connections,
+    revoked,
+    roles,
+    secret_files,
+    lost_secrets,
+    token_permissions,
+    tokens_without_role,
+)

@@ -19,6 +19,7 @@ from .health_rack import DAY, bond, refused
 HA = "/cluster/ha/status/current"
 BOND = "/proc/net/bonding/bond0"
 FAILED = {"verification": {"state": "failed"}}
+REALM = {"realm": "corp", "type": "ldap", "server1": "ldap.example.org"}
 LEFTOVER = {"kind": "acl", "id": "/vms/100 eva@pve PVEAdmin", "former": True, "shared": False}
 FAILING = {"smart_status": {"passed": False}}
 GUEST = {"type": "service", "sid": "ct:100", "node": "pve1", "state": "started"}
@@ -297,6 +298,10 @@ FAULTS = {
     "granted/acl/vms/100/eva@pve/PVEAdmin": (
         "still in force: acl /vms/100 eva@pve PVEAdmin",
         sets("undeclared", [LEFTOVER]),
+    ),
+    "ldap/corp": (
+        "cross the network unencrypted",
+        both(sets("realms", [REALM]), sets("demands", {"pve_access_realms": [REALM]})),
     ),
     "memory": ("not have enough memory", sets("files", LARGE)),
 }

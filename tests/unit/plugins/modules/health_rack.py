@@ -183,7 +183,7 @@ class Rack:
         self.files = {"/etc/pve/corosync.conf": f"nodelist {{\n{nodes}}}\n{device}{totem}"}
         self.off, self.no_ssh, self.api, self.ceph, self.checks, self.demands = set(), set(), {}, {}, {}, {}
         self.osds_down, self.osds_out, self.mons_down = set(), set(), set()
-        self.cut_off, self.undeclared = set(), []
+        self.cut_off, self.undeclared, self.realms = set(), [], []
         self.guests, self.storages = [], [{"storage": "tank", "type": "zfspool", "content": "images,rootdir"}]
         self.backup = {"volid": "nas:backup/ct/100", "vmid": 100, "ctime": int(self.now) - 3600, "size": 1}
         self.nas = {"status": "available", "maxdisk": 100, "disk": 10}
@@ -313,6 +313,8 @@ class Rack:
         health = pbs_info.read_health(Client.local(BACKUP_SERVER, reads=True), self.pbs1)
         hosts["pve1"]["__pve_verify_servers_health"] = {"results": [{"item": "pbs1", "health": health}]}
         hosts["pve1"]["__pve_verify_grants"] = {"results": [{"item": "pve1", "undeclared": self.undeclared}]}
+        realms = {"item": "pve1", "modules": {"realm": {"gathered": self.realms}}}
+        hosts["pve1"]["__pve_verify_realms"] = {"results": [realms]}
         return Run({"hostvars": Hostvars(hosts), **hosts["pve1"]}, DataLoader()).own
 
 

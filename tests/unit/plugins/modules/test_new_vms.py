@@ -129,10 +129,10 @@ def test_existing_password_in_clear_is_reported_until_it_is_written_again(node):
     node.task(
         "POST", "/nodes/pve1/qemu", vmid=330, name="shop", cipassword="canary-old", ide2="tank:cloudinit", start=1
     )
-    assert node.apply(VirtualMachine, LOGIN) == []
+    assert node.apply(VirtualMachine, LOGIN | {"update_password": "on_create"}) == []
     assert "cipassword: stored in clear" in node.result["warnings"][0]
     assert "canary" not in str(node.result["warnings"])
-    assert node.module(VirtualMachine, config=[LOGIN | {"update_password": "always"}])["changed"]
+    assert node.module(VirtualMachine, config=[LOGIN])["changed"]
     assert node.module(VirtualMachine, config=[LOGIN])["warnings"] == []
 
 

@@ -440,11 +440,22 @@ def lookups(state: str, writes: list[Any]) -> list[Any]:
     return [*guests, NODES] if any("nodes" in params for _method, _path, params in writes) else guests
 
 
+def after(existing: list[Any], writes: list[Any]) -> list[Any]:
+    rows = {row["storage"]: row for row in existing}
+    for method, path, params in writes:
+        name = params.get("storage") or path.rpartition("/")[2]
+        row = {**rows.pop(name, {}), **params}
+        unset = ["delete", "password", *str(params.get("delete", "")).split(",")]
+        if method != "DELETE":
+            rows[name] = {key: value for key, value in row.items() if key not in unset}
+    return list(rows.values())
+
+
 @pytest.mark.parametrize(("state", "existing", "config", "writes"), CASES)
 def test_calls(monkeypatch: Any, state: str, existing: list[Any], config: list[Any], writes: list[Any]) -> None:
     calls = [listing(*existing), *lookups(state, writes), *((*write, None) for write in writes)]
     if writes:
-        calls.append(listing(*existing, digest="d2"))
+        calls.append(listing(*after(existing, writes), digest="d2"))
     result = run(monkeypatch, calls, config=config, state=state)
     assert not result["failed"], result["msg"]
     assert result["changed"] is bool(writes)

@@ -142,16 +142,17 @@ def test_a_refused_value(monkeypatch: Any) -> None:
     assert result["errors"] == {"options": "bad"}
 
 
-def test_what_proxmox_makes_of_a_value_is_said(monkeypatch: Any) -> None:
+def test_value_that_proxmox_stores_differently_fails(monkeypatch: Any) -> None:
     calls = [
         listing(LOCAL, NAS),
         ("PUT", "/storage/nas", {"options": "vers=3", "digest": "d1"}, None),
         listing(LOCAL, {**NAS, "options": "vers=3,x"}),
     ]
     result = run(monkeypatch, calls, config=[{"storage": "nas", "options": "vers=3"}])
-    mounted_later, differing = result["warnings"]
+    (mounted_later,) = result["warnings"]
     assert "the nodes keep the old options until they mount nas again" in mounted_later
-    assert differing == "config[nas]: still differs after the change: options."
+    assert (result["failed"], result["changed"]) == (True, True)
+    assert result["msg"].startswith("config[nas]: still differs after the change: options.")
 
 
 def test_secrets_are_in_no_result(monkeypatch: Any) -> None:

@@ -27,4 +27,4 @@ def check_stored_password(plan: GuestPlan, view: ClusterView) -> Iterator[Findin
         return
     if is_clear_text(view.read_config_file(plan.guest).current.settings.get(PASSWORD, "")):
         problem = "stored in clear in the VM's configuration, its cloud-init drive and its backups"
-        yield plan.warn(PASSWORD, problem, "Set a new password, with update_password: always for one run")
+        yield plan.warn(PASSWORD, problem, "Set a new password")

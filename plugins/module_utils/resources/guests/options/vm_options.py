@@ -21,6 +21,7 @@ from ....core.kinds import (
 )
 from ....core.parsers import read_keys
 from ....core.resource import Field
+from ...secrets.places import Place, read_cloud_init_password
 from .. import foreign
 from ..fields import CREATION, FIELDS, SERVERS
 from ..slots import device, keyed, slots
@@ -143,6 +144,7 @@ OPTIONS = (
         "cipassword",
         "Cloud-init: password of the user. Stored as a hash, except for Windows.",
         secret=True,
+        stored=Place(read_cloud_init_password, hashed=True),
         marker=True,
     ),
     Field("sshkeys", "Cloud-init: SSH keys of the user.", KEYS),

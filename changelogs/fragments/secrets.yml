@@ -1,0 +1,11 @@
+---
+breaking_changes:
+  - Secrets - a password, token or keyring that you change in the inventory is applied, so a leaked one stops working. Check that
+    the vault is current before the first run, or set ``update_password`` to ``on_create`` in an item that should keep its own.
+  - Secrets - no run replaces a secret with a random one. Give a password that is drawn anew each time, or a hash without a fixed
+    salt, ``update_password`` with ``on_create``.
+  - Realms - passwords do not reach an unverified directory server. A new realm gets ``ldaps`` and ``verify``, and an existing one
+    without them fails ``verify.yml`` and is not changed. Set both, or set ``mode`` to ``ldap`` or ``verify`` to ``false``.
+  - Resource modules - a run fails if Proxmox has stored another value than the given one. Write the value as ``gathered`` shows it.
+minor_changes:
+  - Validation - warns about an API token that has no role.
