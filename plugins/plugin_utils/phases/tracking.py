@@ -27,14 +27,14 @@ from ...module_utils.resources.tracking.revisions import DIGITS, Checkout
 from ...module_utils.resources.tracking.run import CLUSTER
 from ..common.checkout import identify_inventory, read_checkout
 from ..common.runs import login
+from ..validation.plain_lists import NODE, PLAIN_LISTS
 from ..validation.values import SPECS
-from . import declarations, digests, exclusion, grants, provenance, security, selection
+from . import declarations, digests, exclusion, grants, provenance, security, selection, storage
 from .backup_conflicts import is_recovering
 from .context import Data, Host, cached
 from .declarations import KINDS
 from .model import Call, Step
 
-NODE = "node"
 _SCOPE_OF_PART = {"node": NODE, "backup_server": SERVER}
 _SCOPE_OF_STEP = {
     **dict.fromkeys(("resources.cluster", "firewall.unlisted", "ha.resources", "templates.finish"), CLUSTER),
@@ -105,12 +105,26 @@ def _request(host: Host, scope: str) -> Request:
     request = Request(place, name, _source(host), declared, untracked=untracked, checkout=vars(checkout))
     request.repairs, request.proofs = is_recovering(host), _list_proofs(host.run.own)
     _add_grants(host, request)
+    _add_derived(host, scope, request)
     for kind in declared:
         if KINDS[kind].member_lists and provenance.is_replaced(host, grants.trace_inputs(host, kind)):
             request.replaced.append(kind)
     if checkout.commit:
         _add_digests(host, request)
     return request
+
+
+def _add_derived(host: Host, scope: str, request: Request) -> None:
+    if "storage" in request.declared:
+        with suppress(*_UNREADABLE):
+            request.derived["storage"] = dict.fromkeys(storage.defined_elsewhere(host), "")
+    for kind, plain in PLAIN_LISTS.items():
+        sweeps = plain.state and host.values.read(plain.state).value == "overridden"
+        if plain.scope == scope and not sweeps:
+            with suppress(*_UNREADABLE):
+                request.derived[kind] = dict.fromkeys(plain.list_names(host.values, absent=False), "")
+                request.accounted[kind] = plain.list_names(host.values, absent=True)
+                request.unread.append(kind)
 
 
 def _add_grants(host: Host, request: Request) -> None:
@@ -191,6 +205,7 @@ def survey(host: Host, scope: str, tags: Collection[str] | None = None) -> Data:
                 accounted[kind] = [*request.accounted.get(kind, ()), *declarations.accounted(host, kind)]
     request.accounted |= accounted
     request.kinds = list(accounted)
+    request.unread = [kind for kind in request.unread if tags is None or PLAIN_LISTS[kind].tag in tags]
     if not host.node.get("ceph", {}).get("answers"):
         request.kinds = [kind for kind in request.kinds if KINDS[kind].part != "ceph"]
     if scope == CLUSTER:
@@ -203,6 +218,7 @@ def survey(host: Host, scope: str, tags: Collection[str] | None = None) -> Data:
 def survey_grants(host: Host, scope: str) -> Data:
     """Without dropped grants in the record, the host makes no API call."""
     request = _request(host, scope)
+    request.unread = []
     request.kinds = [kind for kind in request.inputs if kind not in (*request.external, GUEST_FIREWALL, SSH_KEY)]
     return vars(request)
 

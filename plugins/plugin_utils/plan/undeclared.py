@@ -19,6 +19,7 @@ from ..phases.context import Data, Host, Run
 from ..phases.declarations import KINDS, sweeping_state, variable_of
 from ..phases.hints import REMOVALS
 from ..report.undeclared import label, title
+from ..validation.plain_lists import PLAIN_LISTS
 from ..validation.presence import PLACEMENT
 from .page import WIDTH
 
@@ -33,7 +34,7 @@ def notes(run: Run, by_host: Mapping[str, Sequence[Data]], behind: Sequence[str]
         lines += textwrap.wrap(sentence, WIDTH)
     others = 0
     for host, objects in by_host.items():
-        former = [one for one in objects if one["former"] and one["kind"] in KINDS]
+        former = [one for one in objects if one["former"] and one["kind"] in (*KINDS, *PLAIN_LISTS)]
         newer = [one for one in objects if one.get("newer")]
         others += len(objects) - len(former) - len(newer)
         if newer:
@@ -54,6 +55,10 @@ def notes(run: Run, by_host: Mapping[str, Sequence[Data]], behind: Sequence[str]
 def _choices(host: Host, one: Data) -> Iterator[str]:
     if one["shared"]:
         yield "    another inventory declares it"
+    elif plain := PLAIN_LISTS.get(one["kind"]):
+        yield f"    to remove it, put its item back into {plain.variable}, with state: absent"
+        if plain.consent:
+            yield f"      and add it to {plain.consent}"
     elif setting := sweeping_state(host, one["kind"]):
         yield f"    to remove it, set {variable_of(one['kind'])} to everything that should stay"
         yield f"      warning: with {setting}, that also removes all others that it does not list"

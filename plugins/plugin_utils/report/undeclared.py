@@ -25,7 +25,7 @@ def listing(by_host: Mapping[str, Sequence[Row]]) -> dict[str, list[str]]:
     found: dict[str, list[str]] = {"former": [], "others": []}
     for host, objects in by_host.items():
         for one in objects:
-            is_local = str(one["kind"]).startswith(("pbs_", "firewall_node_"))
+            is_local = str(one["kind"]).startswith(("pbs_", "firewall_node_", "interface", "dataset", "iscsi_login"))
             text = f"{title(one)} on {host}" if is_local else title(one)
             found["former" if one["former"] else "others"].append(text)
     return {name: sorted(texts) for name, texts in found.items()}

@@ -6,17 +6,20 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ...api.connection import Api
 from ...core.changes import Present, read_present
 from ...core.resource import Item, OrderedList, Resource
+from ...node.machine import Machine
 from ...view.cluster import ClusterView
 from .. import batch
 from ..run import version_of
 from .grants import USERS
 
+INTERFACE = "interface"
 GUESTS = {"vm": "qemu", "container": "lxc"}
 
 
@@ -79,6 +82,14 @@ def read(
         if not (api.exclusion and api.exclusion.owns(resource, api, present)):
             found += _described(resource, present, fresh=present.key in fresh)
     return found
+
+
+def assume(kind: str, identities: Sequence[str]) -> list[Existing]:
+    """For a kind without a module. Only an interface is looked up, because it may have been renamed."""
+    if kind.endswith(INTERFACE):
+        configured = re.findall(r"(?m)^\s*iface\s+(\S+)", Machine().read("/etc/network/interfaces") or "")
+        identities = [name for name in identities if name in configured]
+    return [Existing(identity, {}) for identity in identities]
 
 
 def _guests(api: Api, kind: str) -> Iterator[Existing]:

@@ -240,23 +240,26 @@ class Shelf:
                     f"{file} is damaged, so the plan cannot name what its inventory once declared. A real run replaces it."
                 )
 
-    def select(self, name: str, sources: Sequence[str], declared: Objects) -> None:
-        """Find the record of this inventory, and bring it up to date in memory. C(sources): digests of its place."""
+    def select(self, name: str, sources: Sequence[str], declared: Objects, everything: Objects) -> None:
+        """Find the record of this inventory, and bring it up to date in memory.
+
+        C(sources): digests of its place. C(everything): with the derived objects, which a record of format 1 lacks.
+        """
         is_emptied = not (self.others or self._damaged) and self._directory.is_dir()
         if is_emptied and any(declared.values()):
             self._warn(
                 f"The record in {self._directory} is lost, so the plan cannot name what the inventory once declared."
             )
-        self._file = self._match(name, sources, declared)
+        self._file = self._match(name, sources, declared, everything)
         if self._file:
             self.own = self.others.pop(self._file)
             self.stored = deepcopy(self.own)
         self.own.name = name
         if not name:
             self.own.sources = list(dict.fromkeys([*self.own.sources, *sources]))[-_MOST_SOURCES:]
-        self.own.declare(declared)
+        self.own.declare(everything)
 
-    def _match(self, name: str, sources: Sequence[str], declared: Objects) -> Path | None:
+    def _match(self, name: str, sources: Sequence[str], declared: Objects, everything: Objects) -> Path | None:
         """Paths differ between people, so an inventory without a name is also recognized by what it declares."""
         for file, record in self.others.items():
             if name and record.name == name:
@@ -264,17 +267,19 @@ class Shelf:
         unnamed = {file: record for file, record in self.others.items() if not record.name}
         seen_here = {file: record for file, record in unnamed.items() if set(sources) & set(record.sources)}
         if name:
-            return self._match_before_naming(name, seen_here, declared)
+            return self._match_before_naming(name, seen_here, declared, everything)
         if seen_here:
             return next(iter(seen_here))
         likeness = {file: record.likeness(declared) for file, record in unnamed.items()}
         best = max(likeness, key=likeness.__getitem__, default=None)
         return best if best and likeness[best] > 0.5 else None
 
-    def _match_before_naming(self, name: str, seen_here: Mapping[Path, Record], declared: Objects) -> Path | None:
+    def _match_before_naming(
+        self, name: str, seen_here: Mapping[Path, Record], declared: Objects, everything: Objects
+    ) -> Path | None:
         """Extra variables make a second inventory at the same path. Only the same objects prove that it is the first one."""
         for file, record in seen_here.items():
-            if record.has_all(declared) and not record.list_lacking(declared):
+            if record.has_all(declared) and not record.list_lacking(everything):
                 return file
         for file in seen_here:
             self._warn(

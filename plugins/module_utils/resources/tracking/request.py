@@ -38,6 +38,9 @@ class Request:
     write: bool = False
     # The run may still be refused, so only tell whether there is anything to write
     unapproved: bool = False
+    # Objects that other variables define, by which no inventory is recognized. C(unread): those of their kinds without a module.
+    derived: Objects = field(default_factory=dict)
+    unread: list[str] = field(default_factory=list)
     # A recovery or a restore, which no doubt may stop
     repairs: bool = False
 
@@ -55,3 +58,8 @@ class Request:
     # For edits.py: the digests of items and variables, and the kinds whose modules remove all that is unlisted
     digests: Objects = field(default_factory=dict)
     sweeping: list[str] = field(default_factory=list)
+
+    def list_all(self) -> Objects:
+        """Return the declared and the derived objects."""
+        kinds = {*self.declared, *self.derived}
+        return {kind: {**self.derived.get(kind, {}), **self.declared.get(kind, {})} for kind in sorted(kinds)}

@@ -130,7 +130,8 @@ class _Tracker:
         self._connections = connections
         self._request = request
         self._shelf = shelf
-        self._shelf.select(request.name, [request.source, *request.proofs], request.declared)
+        self._declared = request.list_all()
+        self._shelf.select(request.name, [request.source, *request.proofs], request.declared, self._declared)
         self._former = self._shelf.own.former
         checkout, stored = Checkout(**request.checkout), shelf.stored
         self._lineage = Lineage(checkout, stored.revisions)
@@ -139,7 +140,7 @@ class _Tracker:
         self.withdrawal: Withdrawal = connections.withdrawals.get(request.scope) or Withdrawal(
             request, shelf, self._lineage, connections.module.warn
         )
-        self._lacking = shelf.stored.list_lacking(request.declared)
+        self._lacking = shelf.stored.list_lacking(self._declared)
         for label in request.untracked:
             kind, _space, identity = label.partition(" ")
             self._former.get(kind, {}).pop(identity, None)
@@ -260,7 +261,7 @@ class _Tracker:
     def undeclared(self) -> Iterator[dict[str, Any]]:
         is_behind = bool(self.describe_missing())
         for kind, objects in self._existing:
-            known = {*self._request.declared[kind], *self._request.accounted.get(kind, ())}
+            known = {*self._declared[kind], *self._request.accounted.get(kind, ())}
             for one in objects:
                 if one.identity in known or self.withdrawal.is_ending(kind, one.identity):
                     continue
@@ -291,6 +292,10 @@ class _Tracker:
     def _read_existing(self) -> Iterator[tuple[str, list[existing.Existing]]]:
         """Yield the kinds that matter and can be read. Without former objects, a real run makes no API call."""
         excluded = self._request.excluded
+        for kind in self._request.unread:
+            staying = self._former[kind].keys() - set(self._request.accounted.get(kind, ()))
+            if self._former[kind]:
+                yield kind, existing.assume(kind, sorted(staying))
         for kind in self._request.kinds:
             former = sorted(self._former[kind])
             try:

@@ -53,7 +53,7 @@ def _open_shelf(warn: Callable[[str], None]) -> Shelf | None:
     if directory is None:
         return None
     shelf = Shelf(directory, warn)
-    shelf.select(TASKS, (), {})
+    shelf.select(TASKS, (), {}, {})
     return shelf
 
 

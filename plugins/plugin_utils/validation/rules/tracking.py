@@ -15,9 +15,10 @@ from ....module_utils.resources.tracking.existing import kind_of
 from ....module_utils.resources.tracking.grants import SSH_KEY
 from ....module_utils.resources.tracking.revisions import FEWEST_DIGITS
 from ..inventory import Inventory
+from ..plain_lists import PLAIN_LISTS
 
 _VARIABLE = "pve_untracked"
-_KINDS = sorted({SSH_KEY, *map(kind_of, RESOURCES)})
+_KINDS = sorted({SSH_KEY, *PLAIN_LISTS, *map(kind_of, RESOURCES)})
 _HINT = "Write the kind and the ID as the plan prints them, such as `user alice@pve` or `vm 110`"
 
 

@@ -8,12 +8,13 @@ import pytest
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import record
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import existing, record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import run as tracker
 from ansible_collections.baremetal.proxmox.plugins.modules import resources
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import declarations, tracking
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.undeclared import notes
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.plain_lists import PLAIN_LISTS
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_contract import CASES, DERIVED, Subject
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_absent_items import run_with
 
@@ -91,6 +92,41 @@ def test_deleted_variable_is_named_with_lines_that_end_the_notes(name, tmp_path,
     untracked = [yaml.safe_load(line.partition(": ")[2])[0] for line in lines if "pve_untracked" in line]
     site.run(pve_untracked=untracked)
     assert site.former() == []
+
+
+@pytest.mark.parametrize(
+    ("variable", "item", "label"),
+    [
+        ("pve_network_interfaces", {"name": "vmbr7", "type": "bridge"}, "interface vmbr7"),
+        ("pve_storage_datasets", {"name": "tank/home"}, "dataset tank/home"),
+        (
+            "pve_storage_iscsi_logins",
+            {"target": "iqn.2020-01.a:b", "portals": ["192.0.2.9"]},
+            "iscsi_login iqn.2020-01.a:b",
+        ),
+        ("pve_backup_files", {"name": "etc", "paths": ["/etc"], "mount": "/mnt/a"}, "file_backup etc"),
+    ],
+)
+def test_dropped_item_of_a_list_without_a_module_is_named(site, tmp_path, monkeypatch, variable, item, label):
+    site.scope = PLAIN_LISTS[label.split()[0]].scope
+    (tmp_path / "etc/network").mkdir()
+    (tmp_path / "etc/network/interfaces").write_text("iface vmbr7 inet manual\n")
+    monkeypatch.setattr(existing, "Machine", lambda: Machine(tmp_path))
+    site.run(**{variable: [item]})
+    site.run()
+    assert f"to stop tracking it, set pve_untracked: [{label}]" in str(
+        notes(run_with(), {"pve1": site.plan()})
+    ).replace('"', "").replace("'", "")
+    site.run(**{variable: [{**item, "state": "absent"}]})
+    assert site.former() == []
+
+
+def test_dropped_storage_of_another_variable_is_named(tmp_path, monkeypatch):
+    site = Site("storage", tmp_path, monkeypatch)
+    site.subject.run([{"storage": "far", "type": "dir", "path": "/srv"}])
+    external = {"pve_ceph_external": [{"storage": "far", "type": "rbd", "monhost": ["192.0.2.9"]}]}
+    site.run(**external)
+    assert (site.former(**external), site.former()) == ([], ["far"])
 
 
 def test_objects_of_others_are_only_counted(site):
@@ -173,7 +209,7 @@ def test_record_stays_bounded_with_5000_changing_guests(tmp_path):
         for kind, form in (("ha_resource", "vm:{}"), ("guest_firewall", "{}"), ("replication_job", "{}-0")):
             declared[kind] = dict.fromkeys(map(form.format, vmids), "")
         shelf = record.Shelf(tmp_path / "records", warnings.append)
-        shelf.select("", "here", declared)
+        shelf.select("", ["here"], declared, declared)
         shelf.save()
         sizes.append(sum(file.stat().st_size for file in tmp_path.glob("records/*")))
     assert sizes[0] < 300 * 1024
