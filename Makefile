@@ -204,7 +204,7 @@ check: tools ## lint and the tests that depend on what has changed since the las
 
 SCENARIOS := $(notdir $(patsubst %/,%,$(dir $(wildcard molecule/*/molecule.yml))))
 PARTS := unit lint stories
-LONG_PARTS := metal-image unit-system sanity docs build $(SCENARIOS:%=molecule-%)
+LONG_PARTS := $(if $(filter metal,$(SCENARIOS)),metal-image) unit-system sanity docs build $(SCENARIOS:%=molecule-%)
 JOBS ?= 3
 # One more than two cores, because tests also wait for servers, timeouts and the disk
 UNIT_WORKERS ?= 3
