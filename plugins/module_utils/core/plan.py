@@ -14,7 +14,7 @@ from . import unknown
 from .changes import Change, Present, Wanted, lenient, refuse
 from .errors import Refused
 from .findings import Finding, Invalid, did_you_mean, dotted, expected, listed, show
-from .kinds import PRUNE, option_name
+from .kinds import PRUNE
 from .resource import Field, Item, OrderedList, Resource, Variant, Version
 
 
@@ -180,16 +180,21 @@ class Planner:
         except Invalid as error:
             raise Refused([error.finding.inside(item.where)]) from None
 
-    def leftover(self, item: Wanted, present: Present | None) -> str | None:
-        """What is still to do after everything was done; secrets that are always written do not count."""
+    def leftover(self, item: Wanted, before: Present | None, present: Present | None) -> str | None:
+        """What is still to do after everything was done.
+
+        Secrets that are always written do not count, and neither does what Proxmox has filled in for an omitted option.
+        """
         try:
             change = self.item(replace(item, always=False), present)
         except Refused as error:
             return error.findings[0].problem
         names = {*change.to_set, *change.to_unset} if change else set()
-        if change is None or (names and all(self.resource.field(name).once for name in names)):
-            return None
-        return ", ".join(sorted(map(option_name, names))) or change.action
+        if change is None or not names:
+            return change.action if change else None
+        known = {*item.values, *(before.values if before else ())}
+        fields = [one for one in map(self.resource.field, names) if one.option in known]
+        return None if all(one.once for one in fields) else ", ".join(sorted(one.option for one in fields))
 
     def _values(self, item: Wanted, variant: Variant, label: str | None) -> list[tuple[Field, Any]]:
         """The given settings. Raises C(Refused) for those that this type does not have, or not with this value."""

@@ -254,7 +254,7 @@ class Run:
             if self.secrets:
                 self.secrets.note(changes, after)
             self._hide(wanted, after)
-            self.api.unapplied += self.compare(wanted, after)
+            self.api.unapplied += self.compare(wanted, present, after)
             if self.api.memory:
                 self.api.memory.forget_departed(self.resource, after)
         self._record_secrets()
@@ -622,11 +622,13 @@ class Run:
         fields = {name: self.resource.field(name) for name in change.to_set}
         self.write(change, {name: change.text(fields[name], v) for name, v in change.to_set.items()})
 
-    def compare(self, wanted: Sequence[Wanted], present: Mapping[str, Present]) -> list[Finding]:
+    def compare(
+        self, wanted: Sequence[Wanted], before: Mapping[str, Present], after: Mapping[str, Present]
+    ) -> list[Finding]:
         """Return the values that Proxmox took and made something else of."""
         findings = []
         for item in wanted:
-            if rest := self.planner.leftover(item, present.get(item.key)):
+            if rest := self.planner.leftover(item, before.get(item.key), after.get(item.key)):
                 findings.append(item.finding("", f"still differs after the change: {rest}", _UNAPPLIED))
         return findings
 

@@ -130,7 +130,7 @@ class _SdnRun:
         changed = needed or any(changes.values())
         if changed and not self.module.check_mode:
             self._write(present, changes, clean=not others, apply=needed)
-            after = self._read_again()
+            after = self._read_again(present)
         result = {
             "changed": changed,
             "before": self._lists(present),
@@ -169,11 +169,11 @@ class _SdnRun:
         self.module.warn("Proxmox VE is not installed on this host yet. Planned without any SDN configuration.")
         return View({option: table.fresh for option, table in TABLES.items()})
 
-    def _read_again(self) -> Presents:
+    def _read_again(self, before: Presents) -> Presents:
         view = View.read(self.api, self.immediate)
         after = {option: view.present(option) for option in TABLES}
         for option, run in self.runs.items():
-            self.api.unapplied += run.compare(self.wanted[option] or [], after[option])
+            self.api.unapplied += run.compare(self.wanted[option] or [], before[option], after[option])
         for text in self.stage.warnings:
             self.module.warn(text)
         return after

@@ -46,7 +46,7 @@ CASES = {
             {"realm": "ad1", "type": "ad", "server1": "ad.example.org", "domain": "example.org", "default": True},
         ],
         changed={"realm": "corp", "mode": "ldap+starttls", "port": 1389, "comment": None},
-        dropped=["bind_dn", "mode", "verify", "comment", "user_classes", "sync_defaults_options"],
+        dropped=["bind_dn", "comment", "user_classes", "sync_defaults_options"],
         given=["server1", "base_dn", "user_attr"],
         identity=["realm"],
         stays=[["pam"], ["pve"]],
