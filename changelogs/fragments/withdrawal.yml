@@ -14,3 +14,5 @@ breaking_changes:
     too. Keep the controller's key in the list.
   - pve_security - a run fails if the rest of sshd's configuration would still accept a revoked key or root's password. Remove or
     move the line that the message names.
+  - Validation - a mistyped entry of ``pve_untracked`` cannot get its object withdrawn. Correct the entry that the error names.
+  - Resource modules - a setting that an older node would misread is refused while a node is offline. Set it when all are online.

@@ -224,15 +224,14 @@ def test_user_property_of_a_dataset_keeps_its_spelling(validated):
 
 def test_superseded_commit_needs_an_id(validated):
     found = validated("pve_superseded_commits: [main, 5d1fbd59a0]")
-    (warning,) = (one for one in found.warnings if "pve_superseded_commits" in one)
-    assert (found.errors, "`main` is ignored" in warning) == ([], True)
+    (error,) = found.errors
+    assert "`main` is not the ID of a commit" in error
 
 
 def test_untracked_entry_needs_its_kind(validated):
     found = validated("pve_untracked: [eve@pve, usr eve@pve, user eve@pve, vm 110, sdn_zones lab, acl / eve@pve Mine]")
-    without_kind, misspelled = (one for one in found.warnings if "pve_untracked" in one)
-    assert found.errors == []
-    assert "`eve@pve` is ignored, because it needs both a kind and an ID" in without_kind
+    without_kind, misspelled = (one for one in found.errors)
+    assert "`eve@pve` hands nothing over, because it needs both a kind and an ID" in without_kind
     assert "such as `user alice@pve`" in without_kind
     assert "the kind `usr` is unknown (did you mean `user`?)" in misspelled
 

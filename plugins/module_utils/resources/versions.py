@@ -24,4 +24,7 @@ def on_all_nodes(api: Api, change: Change, option: str, what: str, since: Versio
     if older:
         yield change.finding(option, f"{needs}, but {listed(older)}", "Upgrade first")
     elif away := list(filter(view.is_offline, view.nodes)):
-        yield change.finding(option, f"{needs}, which cannot be checked for {listed(away)} (offline)", warning=True)
+        problem = f"{needs}, which cannot be checked for {listed(away)} (offline)"
+        yield change.finding(
+            option, problem, "Set it when all nodes are online", warning=bool(api.memory and api.memory.repairs)
+        )

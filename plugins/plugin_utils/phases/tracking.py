@@ -91,6 +91,14 @@ def read_own_checkout(host: Host) -> Checkout:
     return replace(read_checkout(Path(variables["inventory_dir"])), person=person, place=place, superseded=superseded)
 
 
+def _normalize_handle(handle: str) -> str:
+    """The record has the macro of a firewall rule in lower case."""
+    words = handle.split()
+    if words[3:] and words[0] in RULE_LISTS and "=" not in words[3]:
+        words[3] = words[3].lower()
+    return " ".join(words)
+
+
 def _request(host: Host, scope: str) -> Request:
     """It has all lists, whatever the tags are, so that the inventory is recognized by them."""
     declared = {}
@@ -100,7 +108,7 @@ def _request(host: Host, scope: str) -> Request:
                 declared[kind] = declarations.declared(host, kind)
     values = host.values
     place = f"{NODE}-{values.read('pve_host_name').value}" if scope == NODE else scope
-    untracked = values.get("pve_untracked", [])
+    untracked = list(map(_normalize_handle, values.get("pve_untracked", [])))
     name, checkout = values.get("pve_inventory_name", ""), read_own_checkout(host.run.own)
     request = Request(place, name, _source(host), declared, untracked=untracked, checkout=vars(checkout))
     request.repairs, request.proofs = is_recovering(host), _list_proofs(host.run.own)

@@ -26,7 +26,7 @@ def untracked(inventory: Inventory) -> Iterator[Finding]:
     for host in inventory.all():
         for entry in host.get(_VARIABLE, ()):
             if problem := _find_problem(str(entry)):
-                yield host.place(_VARIABLE).finding(f"`{entry}` is ignored, because {problem}", _HINT, warning=True)
+                yield host.place(_VARIABLE).finding(f"`{entry}` hands nothing over, because {problem}", _HINT)
 
 
 def _find_problem(entry: str) -> str | None:
@@ -42,8 +42,8 @@ def superseded(inventory: Inventory) -> Iterator[Finding]:
     for host in inventory.all():
         for entry in host.get("pve_superseded_commits", ()):
             if not re.fullmatch(f"[0-9a-fA-F]{{{FEWEST_DIGITS},}}", str(entry)):
-                problem = f"`{entry}` is ignored, because it is not the ID of a commit"
-                yield host.place("pve_superseded_commits").finding(problem, "Copy it from the plan", warning=True)
+                problem = f"`{entry}` is not the ID of a commit"
+                yield host.place("pve_superseded_commits").finding(problem, "Copy it from the plan")
 
 
 RULES = (untracked, superseded)

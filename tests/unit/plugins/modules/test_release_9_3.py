@@ -16,7 +16,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.multip
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.notifications import NotificationMatcher
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_datacenter import MANAGED
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_inventory import Cluster
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_inventory import FILES, Cluster
 
 RULES, MATCHERS = HaRule.path, NotificationMatcher.path
 GUESTS = [{"sid": "ct:102"}, {"sid": "vm:100"}, {"sid": "vm:101"}]
@@ -119,6 +119,13 @@ NESTED = {"any_of": [ERRORS, {"not": {"match": {"type": "field", "field": "job_i
 def test_an_older_node_would_misread_it(cluster, resource, item):
     cluster.versions["pve3"] = "9.2.5"
     assert "on all nodes, but pve3 has 9.2.5" in cluster.refusal(resource, item)
+
+
+def test_a_node_that_is_offline_may_be_older(cluster):
+    members = json.loads(FILES[".members"])
+    members["nodelist"]["pve3"]["online"] = 0
+    cluster.api.write(".members", json.dumps(members))
+    assert "cannot be checked for pve3 (offline)" in cluster.refusal(DatacenterOptions, {"next_id": {"enforce": True}})
 
 
 def test_nested_and_flat_matchers_replace_each_other(cluster):

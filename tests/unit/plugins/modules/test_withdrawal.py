@@ -408,6 +408,12 @@ def test_untracked_hands_a_grant_over(staffed):
         assert (staffed.site(variables), staffed.warned) == ([], "")
 
 
+def test_untracked_rule_may_have_its_macro_as_in_the_inventory(office):
+    office.run_site(firewall("cluster", HTTP))
+    handle = "firewall_rule in ACCEPT HTTP source=203.0.113.0/24"
+    assert office.run_site({**firewall("cluster"), "pve_untracked": [handle]}) == []
+
+
 def test_doubt_does_not_stop_a_repair(staffed):
     assert staffed.site({"pve_access_users": [ALICE, BOB], "__pve_builds": True}) == ["create user bob@pve"]
     assert "no longer defined" in staffed.refusal({"pve_access_users": [ALICE, BOB]})
