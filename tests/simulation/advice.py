@@ -1,6 +1,7 @@
 """An operator who reads the last lines of a run, and does what they say."""
 
 import copy
+import json
 import re
 
 from pvestandin import configs
@@ -73,6 +74,19 @@ def _consent_to_removals(story, text):
     return bool(asked)
 
 
+def _settle_doubts(story, text):
+    """Return whether the text has doubted a withdrawal, and the inventory now says what is meant."""
+    settings = {name: [] for name in re.findall(r"If it is not, set (\w+) to an empty value", text)}
+    if not settings and (handles := re.findall(r"To keep it, set pve_untracked: (\[.*?\])", text)):
+        settings["pve_untracked"] = sorted({handle for one in handles for handle in json.loads(one)})
+    if "may have listed that. Give this one a pve_inventory_name" in text:
+        settings["pve_inventory_name"] = story.checkout.directory.name
+    for variables in (story.checkout.variables, story.checkout.applied) if settings else ():
+        variables.update(copy.deepcopy(settings))
+        story.checkout.save(commit=True)
+    return bool(settings)
+
+
 def _insist(story, playbook, limit=None, **extra):
     """Return the playbook with its errors, unless one of three runs succeeds. Mistakes in the inventory cost none of them."""
     attempts, listed = 0, set()
@@ -90,6 +104,7 @@ def _insist(story, playbook, limit=None, **extra):
             return []
         suggested = _follow_errors(story, text)
         is_advised = suggested or re.search("unlock|is locked", text) or _consent_to_removals(story, text)
+        is_advised = _settle_doubts(story, " ".join(" ".join(_list_errors(outcome)).split())) or is_advised
         if "Errors in the inventory" in text or (playbook in ("site", "recover") and not is_advised):
             correct_inventory(story)
         attempts += variables == story.checkout.variables

@@ -129,8 +129,18 @@ def unmentioned_settings_stay(story, run):
             yield f"changes a setting of a {key[0]} that is not declared: {describe_changes({key: changes[key]})}"
 
 
+def _is_withdrawn(story, run, key, values):
+    """docs/removing.md: a run "takes back what an earlier run of the same inventory has granted"."""
+    granted = {other for past in story.runs if past.applies_inventory for _v, other, _i in list_items(past.variables)}
+    if not (run.applies_inventory and key in granted):
+        return False
+    if key[0] == "user":
+        return values.keys() <= {"enable", "groups"}
+    return key[0] in ("acl", "token") and key not in run.after.objects
+
+
 @invariant
-def undeclared_stays(_story, run):
+def undeclared_stays(story, run):
     """What the inventory does not declare is untouched, unless it refers to something that the run removes or moves."""
     if run.is_preview or not run.outcome.writes:
         return
@@ -145,6 +155,8 @@ def undeclared_stays(_story, run):
     for (word, name), values in changes.items():
         is_overridden = run.applies_inventory and _get_state(run.variables, word) == "overridden"
         if (word.replace("ha_group", "rule"), name) in items or is_overridden:
+            continue
+        if _is_withdrawn(story, run, (word, name), values):
             continue
         if word != "guest":
             is_allowed = is_related((word, name), values, causes) or (word in _OF_FAILOVER and not run.is_site)
