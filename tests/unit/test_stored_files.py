@@ -776,6 +776,13 @@ def check_file_backup_module(sample):
     assert host.converge(mail)["tested"] == ([] if sample.has("mail.tested") else ["mail"])
 
 
+@reads("file-backup-content")
+def file_backup_content(sample):
+    jobs = sample.install_all(file_backup_runner.JOBS)
+    sample.monkeypatch.setattr(file_backup_runner, "JOBS", str(jobs))
+    assert file_backup_runner._read_filled({"name": "wiki"}) == ["/srv/wiki", "/srv/wiki/db"]
+
+
 # -- the installer
 
 
