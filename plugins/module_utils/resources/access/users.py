@@ -21,6 +21,7 @@ from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, listed
 from ...core.kinds import BOOL, SET, split_list
 from ...core.resource import Field, Item, Reference
+from ..cluster import Node
 from ..member_lists import WHOLE_NOTE, MemberList
 from ..secrets.places import USER_PASSWORD
 from . import privileges
@@ -336,10 +337,26 @@ class User(Emptied):
             if change.action == "create" and "password" in change.to_set and realm_of(change.key) == "pam":
                 problem = f"replaces the password of the Linux account {change.key.rpartition('@')[0]} on this node"
                 yield change.finding("password", problem, "To keep that one, leave it out", warning=True)
+            yield from self._refuse_partial_change(api, change)
             expired = 0 < (change.to_set.get("expire") or 0) <= time.time()
             if change.key == own and (expired or change.to_set.get("enable") is False):
                 option = "expire" if expired else "enable"
                 yield change.finding(option, "this connection authenticates as this user and would lose access")
+
+    def _refuse_partial_change(self, api: Any, change: Any) -> Iterator[Finding]:
+        """Proxmox only changes a Linux account on one node (PVE/Auth/PAM.pm). A task may run on each, unlike a role's list."""
+        is_changed = change.action == "update" and "password" in change.to_set and realm_of(change.key) == "pam"
+        if not is_changed or change.goal.always or not api.withdrawal or api.memory.repairs:
+            return
+        if others := sorted(Node().names(api) - {api.client.node}):
+            problem = (
+                f"a run only changes it on {api.client.node}, so the old one would keep working on {listed(others)}"
+            )
+            name = change.key.rpartition("@")[0]
+            hint = (
+                f"Set it with 'passwd {name}' on each node. To change it on one node only, set update_password: always"
+            )
+            yield change.finding("password", problem, hint)
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         password = form.pop("password", None)

@@ -25,8 +25,8 @@ _TIMES = itertools.count(1_700_000_000, 60)
 
 
 class Team(Cluster):
-    def __init__(self, base, monkeypatch):
-        super().__init__(base, monkeypatch, STORAGES, ("pve1",))
+    def __init__(self, base, monkeypatch, nodes=("pve1",)):
+        super().__init__(base, monkeypatch, STORAGES, nodes)
         self.record = self.pve / "priv/baremetal-proxmox-declared/cluster/1.json"
         monkeypatch.setattr(record, "Machine", lambda: Machine(self.root))
 

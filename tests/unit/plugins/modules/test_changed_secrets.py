@@ -11,7 +11,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import records
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.secrets import applied, places
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
-from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
+from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.alerts.routes import Routes
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import tracking
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import STEP, Team, vms
@@ -49,8 +50,7 @@ def test_changed_secret_is_written_once(tmp_path, monkeypatch, name, item, optio
     assert not subject.start(CASES[name].items, **remote)["failed"]
     assert [is_written(OLD), is_written(OLD), is_written(NEW, update_password="on_create")] == [True, False, False]
     assert [is_written(NEW), is_written(NEW)] == [True, False]
-    # the stand-in has no file for the password of a server's realm
-    needs_record = bool(api_host) or name in ("user", "pbs_user", "pbs_realm")
+    needs_record = bool(api_host) or name in ("user", "pbs_user")
     assert any(subject.api.root.rglob(f"*secrets/**/{name}.json")) == needs_record
 
 
@@ -103,6 +103,55 @@ def test_existing_user_is_recorded_by_a_run_without_changes(team, present):
     assert (compare_as_site(team, alice(OLD)), logs_in(present)) == ([], True)
     team.site(alice(NEW))
     assert logs_in(NEW)
+
+
+def test_password_is_recognized_in_a_yescrypt_hash(team):
+    team.call("POST", "/access/users", userid="alice@pve")
+    team.write("priv/shadow.cfg", f"alice:{passwords._crypt(OLD, '$y$j9T$ABCDEFGH$')}:\n")
+    assert (logs_in(OLD), compare_as_site(team, alice(OLD))) == (True, [])
+
+
+def root(password, **more):
+    return {"pve_access_users": [{"userid": "root@pam", "password": password, **more}]}
+
+
+def set_linux_password(team, password):
+    (team.root / "etc/shadow").write_text(f"root:{passwords.encrypt(password)}:20000:0:99999:7:::\n")
+
+
+def test_linux_password_is_not_changed_on_just_one_node(tmp_path, monkeypatch):
+    team = Team(tmp_path, monkeypatch, ("pve1", "pve2"))
+    set_linux_password(team, OLD)
+    team.site(root(OLD))
+    assert "would keep working on pve2" in team.held_back(root(NEW))
+    set_linux_password(team, NEW)
+    assert team.site(root(NEW)) == []
+
+
+@pytest.mark.parametrize("situation", ["single node", "always", "recovery", "task"])
+def test_linux_password_is_changed_where_one_node_is_meant(tmp_path, monkeypatch, situation):
+    team = Team(tmp_path, monkeypatch, ("pve1",) if situation == "single node" else ("pve1", "pve2"))
+    set_linux_password(team, OLD)
+    team.site(root(OLD))
+    if situation == "task":
+        team.run_module(resources, config={"user": {"config": root(NEW)["pve_access_users"]}})
+    elif situation == "always":
+        team.site(root(NEW, update_password="always"))
+    else:
+        team.site({**root(NEW), "__pve_builds": situation == "recovery"})
+    hashed = places.read_user_hash(Machine(team.root), "root@pam", {})
+    assert applied._has_hash(NEW, hashed)
+
+
+def test_changed_secret_of_an_alert_webhook_is_written_once(team):
+    def is_written(path, token):
+        webhook = {"name": "chat", "url": f"https://chat.example.org/{path}", "header": {"Authorization": token}}
+        targets = Routes([], [webhook], ["error"]).targets()
+        assert team.run_module(resources, config={"notification_target": {"config": targets}})["failed"] is False
+        return bool(team.writes)
+
+    assert [is_written("a", "a"), is_written("b", "a"), is_written("b", "b")] == [True, True, True]
+    assert not is_written("b", "b")
 
 
 def test_existing_user_without_a_password_gets_it(team):
@@ -171,8 +220,3 @@ def test_another_encryption_key_is_refused(team, key):
 def test_secret_of_a_storage_is_read_from_its_file(team, kind, option, file, stored):
     team.write(f"priv/{file}", stored.format(OLD))
     assert Storage.field(option).stored.read(Machine(team.root), "far", {"type": kind}).strip() == OLD
-
-
-def test_password_of_a_servers_realm_is_read_from_its_file(tmp_path):
-    (tmp_path / "passwords.json").write_text(json.dumps({"corp": OLD}, indent=2))
-    assert [places.in_json("/passwords.json")(Machine(tmp_path), name, {}) for name in ("corp", "lab")] == [OLD, None]

@@ -35,6 +35,12 @@ def test_relay_replaces_local_only_and_keeps_the_rest(box, monkeypatch):
     assert (mail.login_in_force(box), box.mode(mail.LOGIN)) == (("rack", "canary: $x"), 0o600)
 
 
+def test_changed_relay_password_restarts_postfix(box, monkeypatch):
+    box.converge(monkeypatch, NodeAlerts, relay=RELAY)
+    commands = box.converge(monkeypatch, NodeAlerts, relay={**RELAY, "password": "fresh"})
+    assert (commands, mail.login_in_force(box)) == (["systemctl restart postfix.service"], ("rack", "fresh"))
+
+
 def test_an_omitted_password_is_kept_but_not_sent_elsewhere(box, monkeypatch):
     box.module(monkeypatch, NodeAlerts, relay=RELAY)
     without = {**RELAY, "password": None}

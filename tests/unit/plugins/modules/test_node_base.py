@@ -21,6 +21,8 @@ def test_proxy_with_a_login_is_private_and_can_be_removed(box, monkeypatch):
     assert apt_proxy.proxy_in_force(box) == ("http://a%40b:canary%22%3B@proxy:3128", ["mirror"])
     assert box.mode(base.PROXY) == 0o600
     assert not box.module(monkeypatch, NodeBase)["changed"]
+    box.converge(monkeypatch, NodeBase, proxy="http://proxy:3128", proxy_username="a", proxy_password="fresh")
+    assert apt_proxy.proxy_in_force(box)[0] == "http://a:fresh@proxy:3128"
     box.converge(monkeypatch, NodeBase, proxy="")
     assert box.read(base.PROXY) is None
 

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
 from typing import Any
 
+from . import files
 from .errors import refused
 from .sections import SectionFile, Sections, created_by
 
@@ -38,3 +40,13 @@ def listing() -> list[dict[str, Any]]:
         }
         for realm, (found, data) in read().items.items()
     ]
+
+
+def store_bind_password(realm: str, password: str | None) -> None:
+    """None removes it (src/auth_helpers.rs)."""
+    with files.lock("ldap-passwords"):
+        known = files.read_json("ldap_passwords.json")
+        known.pop(realm, None)
+        if password is not None:
+            known[realm] = password
+        files.write_secret("ldap_passwords.json", json.dumps(known, indent=2))
