@@ -64,7 +64,7 @@ options:
         type: int
       mode:
         description:
-          - Encryption of the connection. A new realm gets V(ldaps), or V(ldap+starttls) for port 389.
+          - Encryption of the connection. A new realm gets V(ldaps), or V(ldap+starttls) for the ports 389 and 3268.
           - Only for types V(ad) and V(ldap). Proxmox defaults to V(ldap).
         type: str
         choices: [ldap, ldaps, ldap+starttls]

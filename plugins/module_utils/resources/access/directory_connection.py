@@ -9,13 +9,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ...api.connection import Api
 from ...core.changes import Change, Present
 from ...core.findings import Finding
 from ...core.resource import Item, Resource
 
 PLAIN = "ldap"
 REMEDY = "Set mode: ldaps and verify: true, with capath for a private CA. To accept the risk, set mode: ldap or verify: false"
-_PLAIN_PORT = 389
+# The second is that of Active Directory's global catalog
+_PLAIN_PORTS = (389, 3268)
 
 
 def is_accepted(item: Mapping[str, Any]) -> bool:
@@ -38,7 +40,7 @@ class DirectoryRealm(Resource):
 
     def prepare(self, values: Item, present: Item | None) -> Item:
         if present is None and values.get("server1"):
-            safe = {"mode": "ldap+starttls" if values.get("port") == _PLAIN_PORT else "ldaps", "verify": True}
+            safe = {"mode": "ldap+starttls" if values.get("port") in _PLAIN_PORTS else "ldaps", "verify": True}
         else:
             safe = {name: value for name, value in (present or {}).items() if name == "mode" and value != PLAIN}
             safe |= {"verify": True} if (present or {}).get("verify") else {}
@@ -47,13 +49,14 @@ class DirectoryRealm(Resource):
                 values[name] = value
         return super().prepare(values, present)
 
-    def list_unverified(self, changes: Sequence[Change]) -> Iterable[Finding]:
+    def list_unverified(self, api: Api, changes: Sequence[Change]) -> Iterable[Finding]:
         """verify.yml names the realms that a run does not change."""
+        is_recovery = bool(api.memory and api.memory.repairs)
         for change in changes:
             if change.action == "delete" or not change.present or is_accepted(change.goal.values):
                 continue
             if risk := describe_risk({**change.present.values, **change.goal.values}):
-                yield change.finding("", risk, REMEDY)
+                yield change.finding("", risk, REMEDY, warning=is_recovery)
 
     def state_consents(self, present: Present) -> Item:
         if not describe_risk(present.values):

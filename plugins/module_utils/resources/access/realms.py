@@ -166,7 +166,7 @@ class Realm(DirectoryRealm, AccessResource):
         Field("port", "Port of the server, if it is not the default port.", INT, limits=(1, 65535)),
         Field(
             "mode",
-            "Encryption of the connection. A new realm gets V(ldaps), or V(ldap+starttls) for port 389.",
+            "Encryption of the connection. A new realm gets V(ldaps), or V(ldap+starttls) for the ports 389 and 3268.",
             default="ldap",
             choices=["ldap", "ldaps", "ldap+starttls"],
         ),
@@ -301,7 +301,7 @@ class Realm(DirectoryRealm, AccessResource):
             yield Finding("type", f"only the built-in realm {item['type']} has this type")
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
-        yield from self.list_unverified(changes)
+        yield from self.list_unverified(api, changes)
         removed = [change for change in changes if change.action == "delete"]
         users = Counter(row["userid"].rpartition("@")[2] for row in api.get(USERS)) if removed else {}
         for change in removed:

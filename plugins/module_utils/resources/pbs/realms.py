@@ -127,7 +127,7 @@ class ServerRealm(DirectoryRealm, BackupServerResource):
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
-        yield from self.list_unverified(changes)
+        yield from self.list_unverified(api, changes)
 
     def has_secret(self, secret: Field, item: Item, row: Mapping[str, Any]) -> bool:
         return bool(item.get("bind_dn")) if secret.name == "password" else super().has_secret(secret, item, row)

@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Present
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import _without_defaults
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.realms import Realm
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Team
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_contract import CASES, Subject
 
 CORP = {"realm": "corp", "type": "ldap", "server1": "ldap.example.org", "base_dn": "dc=example", "user_attr": "uid"}
@@ -29,6 +30,7 @@ def read_connection(result):
     [
         ({}, ("ldaps", True)),
         ({"port": 389}, ("ldap+starttls", True)),
+        ({"port": 3268}, ("ldap+starttls", True)),
         ({"mode": "ldap+starttls"}, ("ldap+starttls", True)),
         ({"verify": False}, ("ldaps", False)),
         ({"mode": "ldap"}, ("ldap", False)),
@@ -52,3 +54,12 @@ def test_unverified_realm_is_only_changed_if_its_item_decides(apply, present):
 def test_gathered_realm_has_its_consent(stored, consent):
     item = _without_defaults(Realm(), Present("corp", "ldap", {"server1": "ldap.example.org", **stored}, {}))
     assert item.items() >= consent.items()
+
+
+def test_unverified_realm_does_not_stop_a_recovery(tmp_path, monkeypatch):
+    team = Team(tmp_path, monkeypatch)
+    team.site({"pve_access_realms": [{**CORP, "mode": "ldap"}]})
+    edited = {"pve_access_realms": [{**CORP, "comment": "Edited"}]}
+    assert "To accept the risk" in team.held_back(edited)
+    assert len(team.site({**edited, "__pve_builds": True})) == 1
+    assert "To accept the risk" in team.warned
