@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+import forked_playbook
 from canaries import found_in
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -119,25 +120,22 @@ def run(
     cwd: Path | None = None,
     keep: Collection[str] = (),
     environment: Mapping[str, str] | None = None,
-    timeout: float = 600,
+    timeout: int = 600,
+    forked: bool = False,
 ) -> Run:
     """ansible-playbook -vvvv --diff, and nothing of it may show a secret. C(keep): files of the directory that hold them."""
     for name, text in (("callback/dump.py", _CALLBACK), ("hook/sitecustomize.py", _HOOK)):
         (directory / name).parent.mkdir(exist_ok=True)
         (directory / name).write_text(text)
     for name in ("dump", "started", "log"):
-        (directory / name).unlink(missing_ok=True)
+        (directory / name).write_text("")
     watch = Watch()
     watch.start()
-    done = subprocess.run(
-        ["ansible-playbook", "-vvvv", "--diff", *arguments],
+    done = (forked_playbook.run if forked else _start)(
+        ["-vvvv", "--diff", *arguments],
         cwd=cwd or directory,
-        env={**os.environ, **_settings(directory), **(environment or {})},
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        text=True,
+        environment={**os.environ, **_settings(directory), **(environment or {})},
         timeout=timeout,
-        check=False,
     )
     watch.close()
     output = done.stdout + done.stderr
@@ -148,8 +146,23 @@ def run(
     assert watch.found == set()
     assert "subprocess.Popen" in (directory / "started").read_text()
     assert holding(directory, keep) == {}
-    lines = (directory / "dump").read_text().splitlines() if (directory / "dump").exists() else []
+    lines = (directory / "dump").read_text().splitlines()
     return Run(done.returncode, output, [json.loads(line) for line in lines])
+
+
+def _start(
+    arguments: Sequence[str], *, cwd: Path, environment: Mapping[str, str], timeout: int
+) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(
+        ["ansible-playbook", *arguments],
+        cwd=cwd,
+        env=environment,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        timeout=timeout,
+        check=False,
+    )
 
 
 def _settings(directory: Path) -> dict[str, str]:

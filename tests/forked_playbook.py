@@ -31,7 +31,7 @@ class Parent:
         self._log = self._directory / "log"
         with self._log.open("w") as log:
             self._process = subprocess.Popen(
-                [sys.executable, "-P", str(PROGRAM)],
+                [sys.executable, "-P", str(PROGRAM), str(self._directory / "payloads")],
                 cwd=PROGRAM.parents[1],
                 env={**environment, "ANSIBLE_LOCAL_TEMP": str(self._local)},
                 stdin=subprocess.PIPE,

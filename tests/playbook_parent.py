@@ -12,6 +12,7 @@ import pkgutil
 import signal
 import sys
 import warnings
+from pathlib import Path
 from typing import Any
 
 from ansible.cli import playbook
@@ -25,7 +26,7 @@ def import_collection() -> None:
     init_plugin_loader()
     # Each run calls it again
     warnings.filterwarnings("ignore", "AnsibleCollectionFinder has already been configured")
-    for kind in ("action", "filter"):
+    for kind in ("action", "filter", "lookup"):
         package = importlib.import_module(f"ansible_collections.baremetal.proxmox.plugins.{kind}")
         for plugin in pkgutil.iter_modules(package.__path__, f"{package.__name__}."):
             importlib.import_module(plugin.name)
@@ -45,11 +46,22 @@ def become_playbook(request: dict[str, Any]) -> None:
     playbook.main()
 
 
+def share_payloads(kept: Path) -> None:
+    """Packing a module takes Ansible about a second. A payload has no arguments, so later runs can use it."""
+    kept.mkdir(exist_ok=True)
+    # Two tests may each bring another module of the same name
+    for payload in kept.glob("ansible.legacy.*"):
+        payload.unlink()
+    Path(constants.DEFAULT_LOCAL_TMP, "ansiballz_cache").symlink_to(kept)
+
+
 def main() -> None:
     import_collection()
+    payloads = Path(sys.argv[1])
     for line in sys.stdin:
         # Ansible creates it at import, and each run removes it
         os.makedirs(constants.DEFAULT_LOCAL_TMP, 0o700, exist_ok=True)
+        share_payloads(payloads)
         child = os.fork()
         if child == 0:
             become_playbook(json.loads(line))

@@ -238,6 +238,7 @@ class Player:
             ["play.yml", *options],
             keep=["vault.yml"],
             environment={"ANSIBLE_REMOTE_TEMP": str(self.directory / "remote")},
+            forked=True,
         )
         assert done.code == 0, done.output
         return done.results
@@ -262,10 +263,16 @@ def _plain(value: Any) -> Any:
     return f"{{% raw %}}{value}{{% endraw %}}" if isinstance(value, str) and "{{" in value else value
 
 
+@pytest.fixture(scope="module")
+def directory(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Ansible's settings name it. With one for all runs, they share a parent."""
+    return tmp_path_factory.mktemp("plays")
+
+
 @pytest.fixture
-def player(servers: Servers, tmp_path: Path) -> Iterator[Player]:
+def player(servers: Servers, directory: Path) -> Iterator[Player]:
     servers.fail()
-    yield Player(servers, tmp_path)
+    yield Player(servers, directory)
     servers.fail()
 
 

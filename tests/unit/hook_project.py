@@ -2,11 +2,11 @@
 
 import json
 import os
-import subprocess
 import sys
 from dataclasses import dataclass
 from pathlib import Path
 
+import forked_playbook
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import private_paths
@@ -68,7 +68,8 @@ class Project:
 
     def plays(self, deploy):
         compare = yaml.safe_load((ROOT / "playbooks/compare.yml").read_text())
-        preview, compute = compare[-2], {**compare[-1], "tasks": compare[-1]["tasks"][:1]}
+        computing = [task for task in compare[-1]["tasks"] if task.get("register") == "__pve_plan"]
+        preview, compute = compare[-2], {**compare[-1], "tasks": computing}
         given = {"__pve_seen": "{{ seen }}", "__pve_compared": "{{ compared }}"}
         for task in preview["tasks"]:
             if name := task.get("ansible.builtin.import_tasks"):
@@ -104,10 +105,8 @@ class Project:
             "ANSIBLE_CALLBACKS_ENABLED": "baremetal.proxmox.hooks" if observed else "baremetal.proxmox.summary",
             "ANSIBLE_REMOTE_TEMP": str(self.path / "remote"),
         }
-        command = ["ansible-playbook", "-i", "hosts.yml", "--vault-password-file", "password", "play.yml", *words]
-        done = subprocess.run(
-            command, cwd=self.path, env=environment, input="", capture_output=True, text=True, timeout=300, check=False
-        )
+        arguments = ["-i", "hosts.yml", "--vault-password-file", "password", "play.yml", *words]
+        done = forked_playbook.run(arguments, cwd=self.path, environment=environment, timeout=300)
         assert "Failure using method" not in done.stderr, done.stderr
         saved = json.loads((self.path / "result.json").read_text())
         return Result(done.returncode, done.stdout + done.stderr, saved["lines"], bool(saved.get("again")))
