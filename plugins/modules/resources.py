@@ -107,6 +107,8 @@ def _apply(module: BatchModule, connections: batch.Connections) -> dict[str, Any
         tracking.recall(connections, module.params["tracking"])
     work = batch.Batch(module.params["config"], module.given, connections)
     work.refuse_doubts()
+    if not (module.params["api_host"] or module.check_mode):
+        tracking.announce(connections, module.params["tracking"])
     try:
         result = work.result()
     finally:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
@@ -89,6 +90,24 @@ def track(
         except (ProxmoxError, OSError) as error:
             connections.module.warn(f"Cannot track what the inventory declares: {error}")
     return found
+
+
+def announce(connections: Connections, requests: Sequence[Mapping[str, Any]]) -> None:
+    """Write the records before the first change, so that they also know what a run has granted before it was killed.
+
+    This makes no API call. C(track) reports faults.
+    """
+    for options in requests:
+        request = Request(**options)
+        if not request.write or request.unapproved:
+            continue
+        with suppress(ProxmoxError, OSError):
+            directory = find_directory(request.scope)
+            if directory is None:
+                continue
+            tracker = _Tracker(connections, request, Shelf(directory, connections.module.warn))
+            if not tracker.find_undone():
+                tracker.announced().save()
 
 
 def recall(connections: Connections, requests: Sequence[Mapping[str, Any]]) -> None:
@@ -235,6 +254,10 @@ class _Tracker:
             former = self._former[kind]
             for identity in former.keys() - {one.identity for one in objects if not one.disabled}:
                 del former[identity]
+        return self.announced()
+
+    def announced(self) -> Shelf:
+        """Return the shelf with all that the request declares and grants."""
         own, stored = self._shelf.own, self._shelf.stored
         lacking = self._restore_lacking()
         own.add_members(self.applied_members)
