@@ -20,7 +20,7 @@ from ..core.findings import Finding
 from ..node.interfaces import stack, vlans
 from ..node.interfaces.file import parse
 from ..node.machine import Machine, require_root
-from . import connectivity, cutoff, guest_ports, plain_debian
+from . import cutoff, guest_ports, plain_debian
 from .in_use import InUse
 from .interfaces import removal
 from .interfaces.checks import check_interfaces
@@ -28,10 +28,10 @@ from .interfaces.options import INTERFACE
 from .interfaces.plan import InterfacesPlan, dropped_options, gather_interfaces, items, lost_options, plan_interfaces
 from .nics import Device, devices, plan_link_files, resolve_matches
 from .node import INTERFACES, NodeNetwork
-from .transaction import Transaction, summary
 
 if TYPE_CHECKING:
     from ..core.options import Options
+    from .transaction import Transaction
 
 LOCK = "/run/baremetal-proxmox-network.lock"
 ARGUMENTS: dict[str, Any] = {
@@ -64,7 +64,7 @@ class NetworkChange:
     def __init__(self, node: NodeNetwork, params: Mapping[str, Any], transaction: Transaction | None = None) -> None:
         self.node = node
         self.in_use = InUse(node.machine)
-        self.transaction = transaction or Transaction(node.machine.cli)
+        self._transaction = transaction
         self.config, self.removed = removal.split(
             {name: value for name, value in item.items() if value is not None} for item in params["config"] or []
         )
@@ -73,6 +73,13 @@ class NetworkChange:
         self.variable = params["variable"]
         self.host = params["host"] or "this machine"
         self.warnings: list[str] = []
+
+    @functools.cached_property
+    def transaction(self) -> Transaction:
+        # a comparison is sent without it (shipping/subjects.py)
+        from .transaction import Transaction
+
+        return self._transaction or Transaction(self.node.machine.cli)
 
     def run(self, *, check_mode: bool) -> dict[str, Any]:
         if check_mode:
@@ -182,9 +189,11 @@ class NetworkChange:
         if not ports:
             return []
         included = items(parse(self.node.included()))
-        before = included | plan.before
+        before = cutoff.with_taken_vlans(included | plan.before)
+        self._refuse(list(_against_taken_vlans(ports, before, included | plan.after)))
         dropped = {entry["name"]: dropped_options(plan, entry) for entry in config}
-        losses = cutoff.losses(ports, before, cutoff.without_mismatched_bonds(included | plan.after, dropped))
+        after = cutoff.with_taken_vlans(cutoff.without_mismatched_bonds(included | plan.after, dropped))
+        losses = cutoff.losses(ports, before, after)
         running = [loss for loss in losses if loss.port.running]
         omitted: list[str] = []
         completed = []
@@ -255,6 +264,9 @@ class NetworkChange:
         files: Mapping[str, tuple[str, str | None]],
         known: Mapping[str, Device],
     ) -> dict[str, Any]:
+        from . import connectivity
+        from .transaction import summary
+
         change = {
             "old": summary(plan.before, [*plan.before]),
             "new": summary(plan.after, [str(item["name"]) for item in config]),
@@ -264,6 +276,19 @@ class NetworkChange:
             "connectivity": connectivity.record(self.in_use),
         }
         return {"id": self.transaction.start(plan.text, before, change, self.timeout), "timeout": self.timeout}
+
+
+def _against_taken_vlans(
+    ports: Collection[guest_ports.Port], before: cutoff.Interfaces, after: cutoff.Interfaces
+) -> Iterator[Finding]:
+    """Nothing in such an item says that guests are to be disconnected."""
+    running = [port for port in ports if port.running]
+    for name, bridge, tag in vlans.list_taken(after):
+        otherwise = cutoff.losses(running, before, after)
+        with_it = cutoff.losses(running, before, {**after, bridge: {**after[bridge], "taken": {tag}}})
+        for what, guests in cutoff.guests_by_loss([loss for loss in with_it if loss not in otherwise]).items():
+            problem = f"{guests} would lose {what}, because {name} takes the frames of VLAN {tag} from {bridge}"
+            yield Finding(f"[{name}]", problem, f"Use {bridge}.{tag} on a VLAN-aware {bridge}, or stop the guests")
 
 
 def _has(item: Mapping[str, Any], address: str) -> bool:

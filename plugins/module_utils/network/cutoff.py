@@ -62,6 +62,14 @@ def without_mismatched_bonds(after: Interfaces, omitted: Interfaces) -> Interfac
     return found
 
 
+def with_taken_vlans(interfaces: Interfaces) -> Interfaces:
+    """Note in each bridge the VLANs that interfaces below it take. Only then does C(losses) count them."""
+    found = dict(interfaces)
+    for _name, bridge, tag in vlans.list_taken(interfaces):
+        found[bridge] = {**found[bridge], "taken": {tag, *found[bridge].get("taken", ())}}
+    return found
+
+
 def guests_by_loss(found: Sequence[Loss]) -> dict[str, str]:
     guests: dict[str, set[str]] = {}
     for loss in found:
@@ -129,6 +137,7 @@ def _through(one: Mapping[str, Any], frames: set[tuple[Tags, Tags]], interfaces:
     if one.get("type") in ("OVSPort", "OVSBond"):
         return _out_of_ovs(one, frames)
     blocked = vlans.blocked({now[-1] for _sent, now in frames if now}, one, interfaces)
+    blocked |= one.get("taken", set())
     return {(sent, now) for sent, now in frames if not now or now[-1] not in blocked}
 
 

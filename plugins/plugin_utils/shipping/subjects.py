@@ -68,6 +68,8 @@ def _unused(module: str, arguments: Mapping[str, Any]) -> list[str]:
         "module_utils.ceph.osd.apply",
         *(() if "gathered" in osd_states else ("module_utils.ceph.osd.gathering",)),
         "module_utils.core.history.recorder",
+        "module_utils.network.connectivity",
+        "module_utils.network.transaction",
         "module_utils.resources.tracking.tasks",
         *(file for name, file in by_option.items() if not arguments.get(name)),
     ]

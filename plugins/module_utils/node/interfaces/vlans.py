@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import functools
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from . import terms
@@ -74,6 +74,33 @@ def blocked(vlans: set[int], bridge: Interface, interfaces: Mapping[str, Interfa
 def passes_none(bridge: Interface, interfaces: Mapping[str, Interface]) -> bool:
     tagged = set(range(2, _GREATEST + 1))
     return not bridge.get("bridge_vids") and blocked(tagged, bridge, interfaces) == tagged
+
+
+def list_taken(interfaces: Mapping[str, Interface]) -> Iterator[tuple[str, str, int]]:
+    """Yield each VLAN interface that keeps a VLAN from a bridge, with that bridge and VLAN.
+
+    Linux gives such an interface its frames before the bridge sees any (__netif_receive_skb_core).
+    """
+    bridges = {name: one for name, one in interfaces.items() if one.get("type") == "bridge"}
+    bridge_of = {port: name for name, one in bridges.items() for port in ports(one)}
+    of_members = {
+        member: bridge
+        for port, bridge in bridge_of.items()
+        for member in terms.name_list(interfaces.get(port, {}).get("slaves"))
+    }
+    # a port NAME.TAG needs no item of its own
+    for name in dict.fromkeys([*interfaces, *bridge_of]):
+        item = interfaces.get(name, {"name": name})
+        parent, tag = str(terms.parent_of(item)), str(terms.vlan_id(item))
+        bridge = bridge_of.get(parent) or of_members.get(parent)
+        starts = name in bridge_of or item.get("autostart") is None or terms.boolean(item["autostart"])
+        if terms.type_of(item) != "vlan" or not (bridge and tag.isdecimal() and starts):
+            continue
+        # for a bridge that is not VLAN-aware, Proxmox itself puts PORT.TAG into BRIDGEvTAG (PVE/Network.pm)
+        own_bridge = f"{bridge}v{tag}"
+        as_proxmox = name == f"{parent}.{tag}" and bridge_of.get(name, own_bridge) == own_bridge
+        if is_aware(bridges[bridge]) or not as_proxmox or terms.given(item, "addresses"):
+            yield name, bridge, int(tag)
 
 
 def find_problem(network: Mapping[str, Any], interfaces: Mapping[str, Interface]) -> tuple[str, str] | None:

@@ -10,8 +10,7 @@ from collections.abc import Iterator, Mapping
 
 from ....module_utils.core.findings import Finding
 from ....module_utils.core.grouping import some
-from ....module_utils.core.resource import Item
-from ....module_utils.node.interfaces import terms, vlans
+from ....module_utils.node.interfaces import vlans
 from ....module_utils.resources.relations.equipment import Equipment
 from ....module_utils.resources.sdn.objects import Vnet, Zone
 from ...common.findings import Place
@@ -28,7 +27,7 @@ def taken(inventory: Inventory) -> Iterator[Finding]:
     """Guests count wherever they are now, because they can move to any node."""
     for host in inventory:
         interfaces = index_interfaces(map(dict, addresses.interfaces(host)))
-        for name, (bridge, tag) in _below_bridges(interfaces):
+        for name, bridge, tag in vlans.list_taken(interfaces):
             users = inventory.once("users of VLANs", (), lambda: _users(inventory)).get((bridge, tag))
             if not users:
                 continue
@@ -39,30 +38,6 @@ def taken(inventory: Inventory) -> Iterator[Finding]:
                 problem = f"Proxmox needs VLAN {tag} of this device for {some(users)}, so they or the node lose it"
                 hint = f"Set bridge_vlan_aware on {bridge}, and use {bridge}.{tag} instead"
             yield design_warning("vlan-taken", Place(host.name, f"{addresses.INTERFACES}[{name}]"), problem, hint)
-
-
-def _below_bridges(interfaces: Mapping[str, Item]) -> Iterator[tuple[str, BridgeVlan]]:
-    """Yield each VLAN interface that keeps a VLAN from a bridge."""
-    bridges = {name: one for name, one in interfaces.items() if one["type"] == "bridge"}
-    bridge_of = {port: name for name, one in bridges.items() for port in vlans.ports(one)}
-    of_members = {
-        member: bridge
-        for port, bridge in bridge_of.items()
-        for member in terms.name_list(interfaces.get(port, {}).get("slaves"))
-    }
-    # a port NAME.TAG needs no item of its own
-    for name in dict.fromkeys([*interfaces, *bridge_of]):
-        item = interfaces.get(name, {"name": name})
-        parent, tag = str(terms.parent_of(item)), str(terms.vlan_id(item))
-        bridge = bridge_of.get(parent) or of_members.get(parent)
-        starts = name in bridge_of or item.get("autostart") is None or terms.boolean(item["autostart"])
-        if terms.type_of(item) != "vlan" or not (bridge and tag.isdecimal() and starts):
-            continue
-        # for a bridge that is not VLAN-aware, Proxmox itself puts PORT.TAG into BRIDGEvTAG (PVE/Network.pm)
-        own_bridge = f"{bridge}v{tag}"
-        as_proxmox = name == f"{parent}.{tag}" and bridge_of.get(name, own_bridge) == own_bridge
-        if vlans.is_aware(bridges[bridge]) or not as_proxmox or terms.given(item, "addresses"):
-            yield name, (bridge, int(tag))
 
 
 def _users(inventory: Inventory) -> dict[BridgeVlan, list[str]]:

@@ -199,3 +199,31 @@ def test_the_vlans_of_an_ovs_port(tmp_path, network, options, lost):
     world = node(tmp_path, network, stanzas=OVS, sdn=SDN_ON_OVS)
     lines, _warnings = check(world, {"name": "ens19", "ovs_bridge": "vmbr2", **options})
     assert lines == [f"disconnect container 205 git from {what}" for what in lost]
+
+
+TAKING = {"name": "bond0.40", "addresses": ["10.40.0.1/24"]}
+
+
+@pytest.mark.parametrize("network", ["vmbr2,tag=40", "vmbr2,trunks=30;40", "office"])
+@pytest.mark.parametrize("entry", [TAKING, {"name": "vlan40", "vlan_raw_device": "bond0"}])
+def test_interface_that_takes_the_vlan_of_a_running_guest_is_refused(tmp_path, network, entry):
+    (finding,) = node(tmp_path, network).findings([entry])
+    assert finding.startswith(f"pve1: config[{entry['name']}]: container 205 git would lose ")
+    assert "takes the frames of VLAN 40 from vmbr2. Use vmbr2.40" in finding
+
+
+@pytest.mark.parametrize(
+    ("network", "entry"), [("vmbr2,tag=30", TAKING), ("vmbr2,tag=40", TAKING | {"name": "vmbr2.40"})]
+)
+def test_interface_that_takes_nothing_passes(tmp_path, network, entry):
+    assert check(node(tmp_path, network), entry) == ([], [])
+
+
+def test_taken_vlan_of_a_stopped_guest_is_a_warning(tmp_path):
+    _lines, warnings = check(node(tmp_path, "vmbr2,tag=40", running=False), TAKING)
+    assert warnings == ["pve1: config: this change takes VLAN 40 on vmbr2 from container 205 git (stopped)."]
+
+
+def test_vlan_that_is_taken_already_stops_no_change(tmp_path):
+    world = node(tmp_path, "vmbr2,tag=40", stanzas=f"{STANZAS}\nauto bond0.40\niface bond0.40 inet manual\n")
+    assert check(world, TAKING) == ([], [])
