@@ -25,6 +25,9 @@ notes:
   - Volumes only grow. Removing a mount point keeps its volume as an unused disk of the container.
   - Settings that Proxmox cannot apply to a running container are pending until it restarts. The module returns
     them as RV(pending), and restarts the container only with O(config[].restart).
+  - A changed O(config[].password) or O(config[].ssh_public_keys), and those of a clone, are set inside the running
+    container. They are refused for a stopped container, and with O(api_host). V(on_create) in O(config[].update_password)
+    keeps both.
   - Before the first change, the module checks node, template and storages of new containers.
   - To remove a container, repeat its VMID and host name in O(allow_remove), such as V(120 dns). Its volumes are
     destroyed, and it is removed from backup jobs, replication jobs and HA. A protected container is never removed.
@@ -128,10 +131,10 @@ options:
           - Proxmox defaults to V(512).
         type: int
       password:
-        description: Password of root. Only used at creation.
+        description: Password of root.
         type: str
       ssh_public_keys:
-        description: SSH keys of root. Only used at creation.
+        description: SSH keys of root. An empty list removes them.
         type: list
         elements: str
       unprivileged:

@@ -18,6 +18,7 @@ description:
     O(config[].comment).
   - With O(state=merged), missing rules are added, and the given rules get the given order. Other rules are kept. A new
     rule comes directly after the given rule before it. If none of the given rules exists yet, they come first.
+  - The module refuses to add or enable a rule behind an unlisted one that differs only in its action.
   - With O(state=replaced) or O(state=overridden), the result is exactly the given list, except that rules with settings
     that this collection does not know are kept.
   - With O(state=deleted), the given rules are removed.

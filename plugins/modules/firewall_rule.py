@@ -17,6 +17,7 @@ description:
     O(config[].comment).
   - With O(state=merged), missing rules are added, and the given rules get the given order. Other rules are kept. A new
     rule comes directly after the given rule before it. If none of the given rules exists yet, they come first.
+  - The module refuses to add or enable a rule behind an unlisted one that differs only in its action.
   - With O(state=replaced) or O(state=overridden), the result is exactly the given list, except that rules with settings
     that this collection does not know are kept.
   - With O(state=deleted), the given rules are removed.
@@ -94,6 +95,11 @@ options:
     type: bool
     default: false
     version_added: 0.5.0
+  features:
+    description: For the rules in O(config) that a feature of the cluster needs, the traffic of that feature. The module
+      only adds such a rule if the firewall would drop this traffic. The role C(pve_firewall) sets this option.
+    type: dict
+    version_added: 0.8.0
 """
 
 EXAMPLES = r"""
@@ -136,11 +142,11 @@ gathered:
 """
 
 from ..module_utils.resources.firewall.rule_lists import ClusterRules
-from ..module_utils.resources.run import ResourceModule
+from ..module_utils.resources.firewall.run import ListsModule
 
 
 def main() -> None:
-    ResourceModule(ClusterRules).run()
+    ListsModule(ClusterRules).run()
 
 
 if __name__ == "__main__":

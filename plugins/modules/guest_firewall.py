@@ -25,8 +25,11 @@ extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.resource
 notes:
-  - The firewall only filters network interfaces with C(firewall=true), and only while that of the cluster
-    is enabled.
+  - The firewall only filters network interfaces with C(firewall=true). When the module enables a firewall,
+    it sets that flag on each interface that does not have C(firewall=false). That requires the privilege
+    C(VM.Config.Network).
+  - Rules, a policy or O(config[].ipfilter) enable the firewall of a guest that the same call of M(baremetal.proxmox.resources)
+    creates. To add them to a disabled firewall, set O(config[].enable) either way.
   - Rules and IP sets can name the aliases and IP sets of the guest and of the cluster. Those of the guest
     take precedence. Write V(dc/NAME) or V(guest/NAME) to choose. Rules of type V(forward) are not available
     for guests.
@@ -194,6 +197,11 @@ options:
           comment:
             description: Comment.
             type: str
+          state:
+            description: V(absent) removes every rule that is the same as this one.
+            type: str
+            choices: [present, absent]
+            version_added: 0.8.0
       addresses:
         description: Addresses of the guest. If the interface has an IP filter, any of these addresses that
           the filter would drop are added to its IP set. This applies to the interface on which one of the
@@ -211,6 +219,12 @@ options:
         type: str
         choices: [present, absent]
         version_added: 0.5.0
+  require_cluster_firewall:
+    description: The firewall of a guest only filters while that of the cluster is enabled. If it is not,
+      V(true) refuses to enable a guest's firewall or to add to it, and V(false) accepts that. By default,
+      the module warns.
+    type: bool
+    version_added: 0.8.0
 """
 
 EXAMPLES = r"""
@@ -266,11 +280,11 @@ gathered:
 """
 
 from ..module_utils.resources.firewall.guest import GuestFirewall
-from ..module_utils.resources.firewall.run import ListsModule
+from ..module_utils.resources.firewall.guest_run import GuestFirewallModule
 
 
 def main() -> None:
-    ListsModule(GuestFirewall).run()
+    GuestFirewallModule(GuestFirewall).run()
 
 
 if __name__ == "__main__":

@@ -21,8 +21,9 @@ extends_documentation_fragment:
 notes:
   - Proxmox removes a job, with its replicas, in the background. Its ID can be used again after that. A replica stays if
     the guest's own node lacks any of its volumes.
-  - When a guest moves to a target, Proxmox turns that job around. So O(config[].target) only creates a job. Later, the
-    module warns if that node has neither the guest nor a replica of it.
+  - When a guest moves to a target, Proxmox turns that job around. So O(config[].target) only creates a job. The module
+    refuses to change it to a node that has neither the guest nor a replica. If the guest has moved on instead, it warns.
+    With O(api_host), it cannot tell the two apart, and refuses both.
   - In C(site.yml), a new job whose guest has already moved to the target leads to the guest's C(node) instead.
 options:
   config:

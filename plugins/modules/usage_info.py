@@ -14,6 +14,11 @@ description:
   - Returns all guests with their latest backup, and how full nodes and storages are.
   - A single node answers for the whole cluster. On machines without Proxmox VE, all lists are empty.
 options:
+  settings:
+    description: Also return RV(settings).
+    type: bool
+    default: false
+    version_added: 0.8.0
   backup_max_age:
     description:
       - Also find out whether each guest has a backup of its own that is younger than this, such as V(2d). That takes a call to
@@ -131,6 +136,12 @@ future_backups:
   type: list
   elements: dict
   version_added: 0.3.0
+settings:
+  description:
+    - What C(verify.yml) compares with the inventory, about firewalls, HA and replication. Its keys may change in any release.
+  returned: with O(settings), unless O(api_host) is set
+  type: dict
+  version_added: 0.8.0
 job_conflicts:
   description:
     - Backup jobs that remove each other's backups, or cannot back up some of their guests. Each entry has the ID of the first
@@ -165,7 +176,7 @@ from ..module_utils.health import backups, capacity
 from ..module_utils.node.machine import Machine
 from ..module_utils.resources.backups import gaps
 from ..module_utils.resources.backups.catalog import Catalog
-from ..module_utils.resources.relations import existing_losses
+from ..module_utils.resources.relations import existing_losses, existing_risks
 from ..module_utils.restores.journal import Journal, State
 from ..module_utils.view.cluster import ClusterView
 
@@ -201,6 +212,13 @@ def usage(client: Client, journal: State | None = None, since: float | None = No
         **({"future_backups": found.future} if found.future else {}),
         **({"job_conflicts": conflicts} if conflicts else {}),
     }
+
+
+def _read_settings(client: Client) -> Row:
+    try:
+        return existing_risks.read(Api(client))
+    except ProxmoxError as error:
+        return {"error": str(error)}
 
 
 def _read_conflicts(client: Client, errors: list[str]) -> list[dict[str, str]]:
@@ -261,14 +279,17 @@ def _reader(module: AnsibleModule) -> Client:
 
 
 def run(connect: Callable[[AnsibleModule], Client] = _reader) -> None:
-    module = Module(argument_spec={**CONNECTION_SPEC, "backup_max_age": {"type": "str"}}, supports_check_mode=True)
+    options = {"backup_max_age": {"type": "str"}, "settings": {"type": "bool", "default": False}}
+    module = Module(argument_spec={**CONNECTION_SPEC, **options}, supports_check_mode=True)
 
     def gather(module: AnsibleModule) -> dict[str, Any]:
         with closing(connect(module)) as client:
-            found = {"nodes": [], "storages": [], "guests": [], "errors": []}
+            found: Row = {"nodes": [], "storages": [], "guests": [], "errors": []}
             if client.installed:
                 journal = None if module.params["api_host"] else Journal(Machine()).read()
                 found = usage(client, journal, _since(module.params["backup_max_age"]))
+            if client.installed and module.params["settings"] and not module.params["api_host"]:
+                found["settings"] = _read_settings(client)
         return {"changed": False, **found}
 
     errors.run(module, gather)

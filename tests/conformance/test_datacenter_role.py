@@ -223,6 +223,7 @@ def _become_rules(node: rig.Rig) -> None:
 def test_a_cluster_that_is_upgraded(tmp_path: Path) -> None:
     """The same inventory before, in the midst of it and afterwards: groups become rules, and the plan says so."""
     made = make(tmp_path / "node", "8.4")
+    (made.pve / "replication.cfg").write_text("local: 100-0\n\ttarget pve2\n")
     directory = tmp_path / "run"
     directory.mkdir()
 

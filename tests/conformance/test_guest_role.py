@@ -107,6 +107,7 @@ def test_firewall_of_a_new_guest_on_another_node(cluster: rig.Rig, tmp_path: Pat
         "pve_guests": [{**guest, "disk": "1G", "firewall": firewall}],
         "pve_guest_vms": [{"vmid": 131, "state": "absent"}],
         "pve_guest_firewalls": [{"vmid": 131, "enable": True}],
+        "pve_firewall_options": {"enable": False},
     }
     assert "changed=1" in recap(play(cluster, tmp_path, **variables))
     assert "firewall=1" in (cluster.pve / "nodes/pve2/qemu-server/130.conf").read_text()

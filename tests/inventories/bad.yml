@@ -2469,6 +2469,7 @@
       - {type: in, action: ACCEPT, macro: SSH}
       - {type: in, action: ACCEPT, proto: tcp, dport: 8006, enable: false}
     pve.pve_ceph_mons: [pve1, pve2, pve3]
+    pve.pve_firewall_feature_rules: false
   errors:
     - >-
       pve1, pve2, pve3: pve_firewall_options.enable: no rule accepts TCP 8006, so you would lock yourself out. Add a

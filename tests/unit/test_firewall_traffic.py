@@ -5,6 +5,7 @@ import re
 import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.rules import is_for_feature
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import firewall
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from validate_in_process import judge
@@ -14,6 +15,7 @@ BASE = {
     "pve_cluster_name": "shop",
     "pve_firewall_options": {"enable": True},
     "pve_firewall_local_network_suffices": True,
+    "pve_firewall_feature_rules": False,
 }
 PEERS = ["10.7.0.1", "10.7.0.2"]
 FROM_PEERS = {"source": "10.7.0.1,10.7.0.2"}
@@ -92,6 +94,7 @@ def test_the_proposed_rules_or_the_option_end_the_warnings(warnings, feature, ma
     assert proposed(warnings, **feature, pve_firewall_rules=rules) == []
     added = cluster_rules(**feature, pve_firewall_feature_rules=True)["config"]
     assert proposed(warnings, **feature, pve_firewall_rules=added) == []
+    assert all(map(is_for_feature, added))
 
 
 @pytest.mark.parametrize(
@@ -204,13 +207,16 @@ def test_feature_rules_keep_nodes_with_nftables_together(warnings):
         host["inventory_hostname"] = host["inventory_hostname_short"] = name
     run = Run({**hosts["pve1"], "groups": {"pve": list(hosts)}, "hostvars": hostvars}, DataLoader())
     added = firewall.modules(run.own)["firewall_rule"]["config"]
-    assert [{key: rule[key] for key in rule if key != "comment"} for rule in added] == BETWEEN_NODES
+    assert [{key: rule[key] for key in rule if key != "comment"} for rule in added[1:]] == BETWEEN_NODES
+    # the module leaves it out if there is no such IP set
+    assert added[0]["source"] == "+blacklist"
 
 
 def test_blacklist_needs_a_rule_with_nftables(warnings):
     blacklist = {"pve_firewall_ipsets": [{"name": "blacklist", "members": [{"cidr": "203.0.113.0/24"}]}]}
     rule = {"type": "in", "action": "DROP", "source": "+blacklist"}
     assert warnings("blacklist", **blacklist) == []
+    assert warnings("blacklist", **blacklist, **NFTABLES, pve_firewall_feature_rules=True) == []
     assert len(warnings("blacklist blocks nothing", **blacklist, **NFTABLES)) == 1
     assert warnings("blacklist", **blacklist, **NFTABLES, pve_firewall_rules=[rule]) == []
 

@@ -42,7 +42,7 @@ GUESTS = ("module_utils", "resources", "guests")
 # From the top. Each room may import those after it.
 GUEST_ROOMS = (
     "vm container common",
-    "run report review migration migration_plan move convoy local_volumes rollback rollback_start actions snapshot",
+    "run report review logins migration migration_plan move convoy local_volumes rollback rollback_start actions snapshot",
     "rebuild",
     "apply",
     "checks",

@@ -78,6 +78,8 @@ def test_ha_with_local_disks(warnings):
     site["pve_guest_defaults"] = {"storage": "local-zfs"}
     assert len(warnings("lacks scsi0 on local-zfs", **site)) == 1
     site["pve_datacenter_replication_jobs"] = [{"id": "300-0", "type": "local", "target": "pve3"}]
+    assert warnings("recover", **site) == []
+    site["pve_ha_placement"] = [{"name": "pair", "how": "prefer", "guests": ["vm:300"], "nodes": ["pve3"]}]
     assert len(warnings("on pve2, where it has no replica", **site)) == 1
     site["pve_ha_placement"] = [{"name": "pair", "how": "exclude", "guests": ["vm:300"], "nodes": ["pve2"]}]
     assert warnings("recover", **site) == []

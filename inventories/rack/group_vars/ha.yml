@@ -3,10 +3,12 @@
 pve_ha_guests:
   - {sid: 'vm:110', state: stopped, max_restart: 2, comment: web}
   - {sid: 'vm:111', state: stopped, max_restart: 2, comment: db}
-pve_ha_placement: "{{ rack_ha_nodes + (rack_ha_guests if rack_release == 'trixie' else []) }}"
+# On local disks, the role pins the VMs to their node
+pve_ha_placement: "{{ rack_ha_placement if 'ceph' in groups and rack_new_guests | length > 0 else [] }}"
 # The machines of the rack have no watchdog
 pve_ha_watchdog_check: false
 
+rack_ha_placement: "{{ rack_ha_nodes + (rack_ha_guests if rack_release == 'trixie' else []) }}"
 rack_ha_nodes:
   - {name: front, how: prefer, guests: ['vm:110'], nodes: [pve1, pve2], comment: Where the network is fast}
 # Proxmox VE 8 does not support these rules

@@ -13,7 +13,7 @@ from ..core.errors import ApiError, Timeout
 from ..core.findings import listed
 from ..core.wait import Deadline
 from ..view.cluster import ClusterView
-from ..view.ha import HA_RESOURCES, UNSETTLED, HaService, HaStatus
+from ..view.ha import HA_RESOURCES, UNSETTLED, HaService, HaStatus, Rule
 
 # Three rounds of the manager, after it has taken over the lock of a dead one
 _SECONDS = 240
@@ -89,8 +89,19 @@ def take(api: Api, sid: str) -> None:
     Deadline(_SECONDS).until(f"the HA manager to let go of {sid}", is_forgotten, interval=1)
 
 
+def set_pin(api: Api, pin: Rule, nodes: Collection[str]) -> None:
+    if api.client.version[0] < 9:
+        api.put(f"/cluster/ha/groups/{pin.name}", nodes=",".join(sorted(nodes)))
+    else:
+        api.put(f"/cluster/ha/rules/{pin.name}", nodes=",".join(sorted(nodes)), type="node-affinity")
+
+
 def give_back(api: Api, sid: str, state: str) -> None:
     """A guest that a failed run has not taken yet may have reached the state error since."""
-    if sid in ClusterView(api).ha_resources and not change(api, f"{HA_RESOURCES}/{sid}", {"state": state}):
+    view = ClusterView(api)
+    guest, pin = view.guests.get(sid.partition(":")[2]), view.find_pin(sid)
+    if guest and pin and guest.node not in pin.nodes:
+        set_pin(api, pin, [guest.node])
+    if sid in view.ha_resources and not change(api, f"{HA_RESOURCES}/{sid}", {"state": state}):
         take(api, sid)
         api.put(f"{HA_RESOURCES}/{sid}", state=state)

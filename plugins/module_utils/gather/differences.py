@@ -23,6 +23,7 @@ from ..resources.guests.planning.merge import MergeRules
 from ..resources.guests.planning.planner import GuestPlanner
 from ..resources.guests.planning.settle import settle_items
 from ..view.cluster import ClusterView
+from ..view.ha import find_pinned_guest
 from . import additions, confidential
 from .resources import adoptable
 
@@ -79,7 +80,7 @@ def _of_list(part: Part, api: Api, resource: Resource, items: Sequence[Wanted]) 
             later[vmid] = f"it is excluded by {api.exclusion.reasons[vmid]}. Delete its entry"
     for key, reason in later.items():
         yield Difference(variable, key, "other", found=f"not compared: {reason}")
-    readable = [item for item in items if item.key not in later]
+    readable = [item for item in items if item.key not in later and not _is_pin(resource, item.key)]
     present = read_present(resource, resource.named(api, [item.key for item in readable]))
     if api.exclusion:
         present = api.exclusion.hide_members(resource, present, readable)
@@ -103,6 +104,11 @@ def _of_list(part: Part, api: Api, resource: Resource, items: Sequence[Wanted]) 
         yield from _new(api, resource, listed)
 
 
+def _is_pin(resource: Resource, key: str) -> bool:
+    """No inventory lists these."""
+    return resource.module in ("ha_rule", "ha_group") and bool(find_pinned_guest(key))
+
+
 def _settle(
     api: Api, resource: Resource, state: str, items: Sequence[Wanted], present: Mapping[str, Present]
 ) -> tuple[Planner, Sequence[Wanted]]:
@@ -118,6 +124,8 @@ def _new(api: Api, resource: Resource, listed: set[str]) -> Iterator[Difference]
     if isinstance(resource, ManagedGuest):
         nodes = {vmid: guest.node for vmid, guest in ClusterView(api).guests.items()}
     for key, item, notes in adoptable(api, resource, listed):
+        if _is_pin(resource, key):
+            continue
         new = Difference(_variable(resource), key, "new", found=item, left_out=notes)
         if item and isinstance(resource, ManagedGuest):
             new = replace(new, found={**resource.inventory_value([item])[0], "node": nodes.get(key)})
@@ -156,6 +164,8 @@ def _of_item(api: Api, planner: Planner, item: Wanted, everything: Mapping[str, 
     hidden = {resource.field(one.hides).option for one in resource.fields if one.hides and one.option in item.values}
     for path in (*changed, *added):
         option = path[0]
+        if (resource.module, option) == ("ha_resource", "group") and find_pinned_guest(str(item.values.get(option))):
+            continue
         if resource.field(option).secret or option in hidden or resource.part == "files":
             if path in changed:
                 yield replace(about, path=path[:1], found="secrets and files are not taken over")

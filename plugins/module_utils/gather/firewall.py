@@ -51,7 +51,8 @@ def expressible(resource: Resource, item: Item, row: Row) -> tuple[Item, list[st
             notes.append(f"option {field.option}: {error}")
             del item[field.option]
     item = {name: value for name, value in item.items() if value != []}
-    return ({} if of_guest and len(item) == 1 else item), notes
+    says_nothing = of_guest and item.keys() <= {"vmid", "enable"} and not item.get("enable")
+    return ({} if says_nothing else item), notes
 
 
 def _of_rules(rows: Sequence[Row], faults: Sequence[str | None]) -> Iterator[str]:
@@ -86,6 +87,12 @@ def of_vnets(api: Api, vnets: Iterable[Row]) -> Iterator[str]:
         with contextlib.suppress(ApiError):
             if api.get(f"{path}/options").keys() - {"digest"} or api.get(f"{path}/rules"):
                 yield f"pve_sdn_vnets: the firewall of VNet '{name}': this collection does not manage it"
+
+
+def only_of_guests(variables: Mapping[str, Any]) -> bool:
+    """Return whether a guest's firewall is enabled, and that of the cluster is not. An inventory has to say so."""
+    has_enabled = any(item.get("enable") for item in variables.get("pve_guest_firewalls", ()))
+    return has_enabled and not variables.get("pve_firewall_options", {}).get("enable")
 
 
 def only_local(variables: Mapping[str, Any]) -> bool:

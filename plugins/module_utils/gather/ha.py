@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..resources.ha.placement import ON_NODES
+from ..view.ha import find_pinned_guest
 
 _AFFINITY = {"positive": "together", "negative": "apart"}
 
@@ -30,7 +31,8 @@ def described(
     """What the role has no word for stays out of it, with a note; the role leaves it as it is."""
     result = Described([{name: value for name, value in one.items() if name != "group"} for one in resources])
     for rule in rules:
-        _rule(rule, result)
+        if not find_pinned_guest(rule["rule"]):
+            _rule(rule, result)
     for group in groups:
         _group(group, resources, result)
     return result
@@ -64,6 +66,8 @@ def _group(group: Mapping[str, Any], resources: Sequence[Mapping[str, Any]], res
     if group.get("nofailback"):
         for one in result.guests:
             one |= {"failback": False} if one["sid"] in guests else {}
+    if find_pinned_guest(group["group"]):
+        return
     how = "pin" if group.get("restricted") else "prefer"
     found = {"name": group["group"], "how": how, "guests": guests, "nodes": list(group["nodes"])}
     result.placement.append(found | _comment(group))

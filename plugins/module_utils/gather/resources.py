@@ -154,6 +154,8 @@ def cluster(api: Any, found: Found) -> Found:
     found.notes += firewall.of_vnets(api, found.variables.get("pve_sdn_vnets", ()))
     if firewall.only_local(found.variables):
         found.add("pve_firewall_local_network_suffices", True)
+    if firewall.only_of_guests(found.variables):
+        found.variables["pve_firewall_options"] = {**found.variables.get("pve_firewall_options", {}), "enable": False}
     options = found.variables.get("pve_datacenter_options", {})
     # has one place in the inventory, and that is with the rest of HA
     policy = options.pop("ha", {}).get("shutdown_policy")

@@ -71,6 +71,10 @@ class Needs:
             cpu=options.cpu,
         )
 
+    def moves_running_to(self, node: str) -> bool:
+        """Return whether it runs on another node, and is to keep running on this one."""
+        return self.starts and not self.is_down and self.guest.node not in ("", node)
+
     @property
     def snippets(self) -> list[str]:
         return list(filter(None, [self.hook_script, *self.cloud_init_snippets]))

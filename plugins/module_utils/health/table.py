@@ -26,6 +26,7 @@ from .rows import (
     replicas,
     sdn,
     servers,
+    settings,
     storages,
     volumes,
 )
@@ -45,6 +46,7 @@ TABLE: tuple[Check, ...] = (
     *backups.ROWS,
     *servers.ROWS,
     *access.ROWS,
+    *settings.ROWS,
     *outlook.ROWS,
 )
 BY_ID = {row.id: row for row in TABLE}

@@ -16,7 +16,7 @@ from ..guests.guest import CONTAINER, VM, Guest
 from ..resources.guests.actions import about
 from ..resources.guests.migration_plan import Migration, choose_migration, list_refusals
 from ..resources.replication.readiness import Readiness
-from ..view.fit import Obstacle
+from ..view.fit import VITAL, Obstacle
 from .guests import INTERRUPT, KEEP, MIGRATE, GuestChange, Guests
 from .ha_forecast import Choice, Forecast
 
@@ -86,6 +86,10 @@ class Departures:
         return self._view.api.client.version < identity.SINCE <= self._view.read_version(target)
 
     def _place_managed(self, guest: Guest, choice: Choice, harmless: Collection[str]) -> None:
+        if not choice.nodes and self._view.find_pin(guest.sid):
+            # the manager leaves it where it is
+            self._place(guest)
+            return
         if guest.kind is CONTAINER and self._guests.rule(guest) == KEEP:
             problem = f"{guest.title} has to keep running, but the HA manager would restart it on another node"
             self.findings += about(
@@ -105,6 +109,14 @@ class Departures:
             self.findings += holds
             return
         suitable = [migration for migration in migrations if not self._list_refusals(migration)]
+        is_harmed = _harms(migrations[0]) and (self._counts_guests() or not suitable)
+        if (
+            is_harmed
+            and self._guests.rule(guest) == INTERRUPT
+            and self._view.list_kept_together(guest.sid) == {guest.sid}
+        ):
+            self.steps.append(GuestChange(guest, "stop", is_first=True))
+            return
         if not suitable:
             self.findings += self._list_refusals(migrations[0])
             return
@@ -135,6 +147,10 @@ class Departures:
     def _plan(self, guest: Guest, target: str, harmless: Collection[str] = ()) -> Migration:
         may_restart = self._guests.rule(guest) != MIGRATE
         return Migration(self._view, self._jobs, guest, target, may_restart=may_restart, harmless=harmless)
+
+
+def _harms(migration: Migration) -> bool:
+    return any(obstacle.is_certain and obstacle.kind in VITAL for obstacle in migration.obstacles)
 
 
 def _local_disks(migration: Migration) -> Finding:

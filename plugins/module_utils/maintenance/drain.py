@@ -86,12 +86,14 @@ class Drain:
             raise Undone(". ".join([reason, *map(str, warnings)]), hint=hint, **fields) from error
 
     def _empty(self, patience: float, timeout: float) -> list[Finding]:
+        first = [step for step in self.steps if step.is_first]
+        self._convoy.each(self._view, first, lambda step: self._guests.leave(step, timeout))
         if self.ha and not self.active:
             # its migrations would fail on the lock of a running job
             managed = [int(step.guest.vmid) for step in self.steps if step.managed]
             runs.await_idle(self._api, self._machine.hostname, managed, timeout)
             self._manager.enable(Deadline(patience))
-        own = [step for step in self.steps if not step.managed]
+        own = [step for step in self.steps if not (step.managed or step.is_first)]
         self._convoy.each(
             self._view, [step for step in own if step.live], lambda step: self._guests.leave(step, timeout)
         )

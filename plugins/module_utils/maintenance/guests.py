@@ -34,12 +34,16 @@ SHUTDOWN = 600
 
 @dataclass(frozen=True)
 class GuestChange:
-    """C(action): migrate, stop or start. C(target): the new node, if it is known. Without a C(move), HA migrates the guest."""
+    """C(action): migrate, stop or start. C(target): the new node, if it is known. Without a C(move), HA migrates the guest.
+
+    C(is_first): the HA manager would move the guest if it still ran when the maintenance begins.
+    """
 
     guest: Guest
     action: str
     target: str | None = None
     move: Move | None = None
+    is_first: bool = False
 
     @property
     def managed(self) -> bool:
@@ -86,8 +90,9 @@ class Guests:
         if step.move:
             with recording.making_entry(step.summary()):
                 step.move.carry_out(self.api, seconds)
-        else:
-            power.shut_down(self.api, guest, self.view.read_config(guest).startup.down or min(round(seconds), SHUTDOWN))
+            return
+        shut_down = power.stop if self.view.read_status(guest).is_managed else power.shut_down
+        shut_down(self.api, guest, self.view.read_config(guest).startup.down or min(round(seconds), SHUTDOWN))
 
     # -- after the maintenance
 

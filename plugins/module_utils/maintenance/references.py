@@ -17,6 +17,7 @@ from ..core.kinds import parse_property_string
 from ..core.repeated import Repeated
 from ..resources.replication.copies import staying
 from ..view.cluster import ClusterView
+from ..view.ha import find_pinned_guest
 from ..view.replication import JOBS
 
 
@@ -42,7 +43,7 @@ def find(api: Api, node: str, places: Mapping[int, str], *, drops_storages: bool
     C(places): by VMID, the node that each guest will be on.
     """
     yield from _storages(api, node, drops_storages)
-    yield from _placement(api, node)
+    yield from _placement(api, node, places)
     yield from _mappings(api, node)
     yield from _networks(api, node)
     for job in api.get("/cluster/backup"):
@@ -72,17 +73,23 @@ def _storages(api: Api, node: str, drops_own: bool) -> Iterator[Edit | Finding]:
             yield from _shorter(f"storage {name}", f"/storage/{name}", storage.nodes, node, {})
 
 
-def _placement(api: Api, node: str) -> Iterator[Edit | Finding]:
+def _placement(api: Api, node: str, places: Mapping[int, str]) -> Iterator[Edit | Finding]:
     """Rules replace the groups of Proxmox VE 8."""
     if api.client.version[0] >= 9:
-        for row in api.get("/cluster/ha/rules"):
-            path = f"/cluster/ha/rules/{row['rule']}"
-            yield from _shorter(f"HA rule {row['rule']}", path, _words(row.get("nodes")), node, {"type": row["type"]})
-        return
-    for row in api.get("/cluster/ha/groups"):
-        yield from _shorter(
-            f"HA group {row['group']}", f"/cluster/ha/groups/{row['group']}", _words(row["nodes"]), node, {}
-        )
+        kind, rows = "rule", api.get("/cluster/ha/rules")
+    else:
+        kind, rows = "group", api.get("/cluster/ha/groups")
+    for row in rows:
+        item, path, names = f"HA {kind} {row[kind]}", f"/cluster/ha/{kind}s/{row[kind]}", _words(row.get("nodes"))
+        more = {"type": row["type"]} if kind == "rule" else {}
+        sid = find_pinned_guest(row[kind])
+        place = places.get(int(sid.partition(":")[2]), node) if sid else node
+        if sid and node in names and place not in names:
+            yield Edit(item, "put", path, {"nodes": place, **more})
+        elif sid and names == [node]:
+            yield Edit(item, "delete", path)
+        else:
+            yield from _shorter(item, path, names, node, more)
 
 
 def _mappings(api: Api, node: str) -> Iterator[Edit | Finding]:

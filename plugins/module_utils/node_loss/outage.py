@@ -84,7 +84,7 @@ class Outage:
         return bool(lock) and any(task.is_working and guest.vmid in task.vmids for task in self.view.cluster_tasks)
 
     def will_ha_recover(self, guest: Guest) -> bool:
-        """The manager leaves a guest alone that has failed before, or that was frozen for a reboot of its node.
+        """The manager leaves a guest alone that has failed before, was frozen for a reboot, or is pinned to lost nodes.
 
         Nor does it fence a node in maintenance for a stopped guest (next_state_stopped in PVE/HA/Manager.pm).
         """
@@ -95,6 +95,9 @@ class Outage:
         state = status.services.get(guest.sid, HaService()).state
         if status.is_disarmed:
             return True
+        pin = self.view.find_pin(guest.sid)
+        if pin and not pin.best(self.list_hosts()):
+            return False
         if requested == state == "stopped" and status.nodes.get(guest.node) == "maintenance":
             return False
         return state not in ("freeze", "error")

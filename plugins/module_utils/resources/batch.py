@@ -39,6 +39,7 @@ HA = {
     "state": {"type": "str", "choices": ["merged", "replaced", "overridden"], "default": "merged"},
     "missing": {"type": "str", "choices": ["fail", "skip"], "default": "fail"},
     "stopped": {"type": "list", "elements": "str"},
+    "recovering": {"type": "bool", "default": False},
 }
 
 
@@ -248,7 +249,7 @@ class Batch:
         ha = modules.pop("ha", None) or {}
         if not isinstance(ha, Mapping):
             raise InputError("config.ha: expected guests, placement and state.")
-        of_ha = self._ha(ha) if {"guests", "placement"} & set(ha) else {}
+        of_ha = self._ha(ha, excludes=bool(excluded)) if {"guests", "placement"} & set(ha) else {}
         given_ha = {name: runner.written(of_ha[name]) for name, runner in runners(of_ha).items()}
         self.parts = connections.forecast.parts = _parts(connections, modules | of_ha, {**given, **given_ha})
         if excluded:
@@ -289,6 +290,8 @@ class Batch:
         for part in self.parts:
             if part.name == "pool" and (early := cast("Any", part.runner).make_early_part(part, self.parts)):
                 self._run(early)
+            elif part.name == "guest_firewall":
+                cast("Any", part.runner).serve_new_guests(part, self.parts, self._run)
         leftover = []
         for part in (one for one in self.parts if not one.removes):
             self._run(part, **({"unlisted": False} if self._removes_later(part) else {}))
@@ -326,15 +329,15 @@ class Batch:
         pending = [(finding, bool(changing - {part.name})) for part in parts for finding in part.pending or ()]
         return {"modules": self.results, "pending": pending}
 
-    def _ha(self, options: Mapping[str, Any]) -> dict[str, Any]:
+    def _ha(self, options: Mapping[str, Any], *, excludes: bool) -> dict[str, Any]:
         given = checked("ha", options, HA)
         client = self.connections.client(runners(["ha_rule"])["ha_rule"])
         expansion: type[shipped.Expansion] = _imported(HA_EXPANSION)
-        found = expansion.of(given, client)
+        api = Api(client)
+        api.planned, api.forecast, api.memory = self.planned, self.connections.forecast, self.connections.memory
+        found = expansion.of({**given, "excludes": excludes}, api)
         if given["missing"] == "skip" and client.installed:
             sids = [one["sid"] for one in given["guests"] or () if one.get("state") != "absent"]
-            api = Api(client)
-            api.planned = self.planned
             self.connections.skipped |= postponing.missing_guests(api, sids)
         self.notes = found.notes
         return found.modules

@@ -46,6 +46,7 @@ from .member_lists import NOTE, MemberList
 from .relations import backup_jobs, failover, losses, prediction
 from .relations.cluster_state import State
 from .replication import eligibility, last_copy
+from .replication.targets import Targets
 from .storage import Storage
 
 _MANY = 2**31
@@ -262,8 +263,9 @@ class ReplicationJob(Resource):
     notes = (
         "Proxmox removes a job, with its replicas, in the background. Its ID can be used again after that."
         " A replica stays if the guest's own node lacks any of its volumes.",
-        "When a guest moves to a target, Proxmox turns that job around. So O(config[].target) only creates a job. Later, the"
-        " module warns if that node has neither the guest nor a replica of it.",
+        "When a guest moves to a target, Proxmox turns that job around. So O(config[].target) only creates a job. The module"
+        " refuses to change it to a node that has neither the guest nor a replica. If the guest has moved on instead, it warns."
+        " With O(api_host), it cannot tell the two apart, and refuses both.",
         "In C(site.yml), a new job whose guest has already moved to the target leads to the guest's C(node) instead.",
     )
     examples = """
@@ -312,13 +314,16 @@ class ReplicationJob(Resource):
         return held
 
     def ignored(self, api: Any, items: Sequence[Wanted]) -> Iterable[Finding]:
-        """A new target in the inventory looks the same as a guest that has moved to its target, and on to a third node."""
-        view = ClusterView(api)
+        """A guest that has moved to its target, and on to a third node, must not stop the run. An edited target does."""
+        view, known = ClusterView(api), Targets(api)
         targets = {job.id: view.predict_target(job) for job in view.jobs if not job.leaving}
         for item in items:
             guest, target = guest_of(item.key), item.values.get("target")
             holders = [node for job, node in targets.items() if guest_of(job) == guest]
-            if not target or item.key not in targets or target in holders or target == _find_home(view, guest):
+            if not target:
+                continue
+            if item.key not in targets or target in holders or target == _find_home(view, guest):
+                known.note(item.key, target)
                 continue
             if target not in view.nodes:
                 yield item.finding("target", missing("node", target, view.nodes))
@@ -327,8 +332,13 @@ class ReplicationJob(Resource):
             problem = (
                 f"{target} has no replica of guest {guest}: the job leads to {current}, and cannot change its target"
             )
-            hint = f"Add a job for {target} with a new ID, or remove this one with state deleted and run again"
-            yield item.finding("target", problem, hint, warning=True)
+            hint = f"Add a job for {target} with a new ID and set state: absent on this one, or set target: {current}"
+            has_moved = known.has(item.key, target) or guest in view.losses.guests
+            yield item.finding("target", problem, hint, warning=has_moved or bool(api.memory and api.memory.repairs))
+        if api.only_compares:
+            api.unsaved.append(known)
+        else:
+            known.save()
 
     def prepare(self, values: Item, present: Item | None) -> Item:
         """Proxmox chooses the target of an existing job, see replicas.py."""

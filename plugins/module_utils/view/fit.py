@@ -26,20 +26,28 @@ from ..guests.storages import INACTIVE_HINT
 from ..guests.values import split_keys
 from ..lease.losses import advise_finishing
 from ..node.interfaces import vlans
+from . import lost_vlans
 from .answers import Row
 from .backup_coverage import list_skipping_jobs
 from .cluster import ClusterView
 from .nodes import Node
 
+# A running guest only moves to a node that is known to have these
+VITAL = ("bridge", "VLAN", "CPU")
+
 
 @dataclass(frozen=True)
 class Obstacle:
-    """C(is_certain) is false if the guest would get there and start, but may not work. C(kind): its key in C(CHECKS)."""
+    """C(is_certain): the guest would not start there, or a running one would be harmed. C(kind): its key in C(CHECKS).
+
+    C(is_known) is false if the node has not answered.
+    """
 
     text: str
     hint: str = ""
     is_certain: bool = True
     kind: str = ""
+    is_known: bool = True
 
     def as_finding(self, path: str = "") -> Finding:
         return Finding(path, self.text, self.hint, warning=not self.is_certain)
@@ -64,7 +72,8 @@ def list_obstacles(view: ClusterView, needs: Needs, node: str, ignored: Collecti
                 text = (
                     f"{node} does not tell whether it has the guest's {kind}: {failure_reason(error) or error.message}"
                 )
-                obstacles.append(Obstacle(text, is_certain=False, kind=kind))
+                is_vital = kind in VITAL and needs.moves_running_to(node)
+                obstacles.append(Obstacle(text, is_certain=is_vital, kind=kind, is_known=False))
     return obstacles
 
 
@@ -160,11 +169,33 @@ def check_vlans(needs: Needs, node: str, interfaces: Mapping[str, Row]) -> Itera
             yield Obstacle(f"{nic.bridge} on {node} {found[0]}", found[1], is_certain=False, kind="VLAN")
 
 
-def _check_vlans(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+def _read_vlan_interfaces(view: ClusterView, needs: Needs, node: str) -> Mapping[str, Row]:
     interfaces = view.planned.interfaces.get(node, {})
     if view.is_online(node) and any(nic.uses_vlans and nic.bridge not in interfaces for nic in needs.nics):
-        interfaces = {**view.read_interfaces(node), **interfaces}
-    return check_vlans(needs, node, interfaces)
+        return {**view.read_interfaces(node), **interfaces}
+    return interfaces
+
+
+def _list_lost_vlans(needs: Needs, interfaces: Mapping[str, Row]) -> set[tuple[str, int]]:
+    return {(nic.slot, vlan) for nic in needs.nics for vlan in lost_vlans.list_lost(nic, interfaces)}
+
+
+def _check_vlans(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    """A guest loses nothing if its present node does not carry the VLAN either."""
+    interfaces = _read_vlan_interfaces(view, needs, node)
+    lost = _list_lost_vlans(needs, interfaces)
+    if not lost:
+        return
+    is_cut_off = needs.moves_running_to(node)
+    if is_cut_off:
+        is_cut_off = not lost <= _list_lost_vlans(needs, _read_vlan_interfaces(view, needs, needs.guest.node))
+    obstacles = list(check_vlans(needs, node, interfaces))
+    for nic in needs.nics:
+        for name, tag in lost_vlans.list_takers(nic, interfaces):
+            text = f"{nic.bridge} on {node} gets no frames of VLAN {tag}, because {name} takes them"
+            obstacles.append(Obstacle(text, f"Use {nic.bridge}.{tag} instead of {name}"))
+    for obstacle in obstacles:
+        yield replace(obstacle, is_certain=is_cut_off)
 
 
 def _has_mapping(view: ClusterView, device: Passthrough, node: str) -> bool:
@@ -212,7 +243,7 @@ def _check_cpu(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]
         old, new = view.read_cpu_model(needs.guest.node), view.read_cpu_model(node)
         if old != new:
             text = f"{node} has another CPU than {needs.guest.node} ({new}), so a running VM with cpu: {cpu_type} may crash there"
-            yield Obstacle(text, "Choose a CPU type that both have, or shut it down first", is_certain=False)
+            yield Obstacle(text, "Choose a CPU type that both have, or shut it down first")
 
 
 def _check_memory(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:

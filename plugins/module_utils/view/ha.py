@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property, partial
@@ -21,6 +22,19 @@ UNSETTLED = (*MOVING, "request_start", "request_stop")
 # Ours, for a resource that the manager has yet to see
 QUEUED = "queued"
 HA_RESOURCES = "/cluster/ha/resources"
+# The rule or group that keeps one guest on the nodes that suit it (resources/ha/pins.py). An upgrade prefixes a group.
+_PIN = re.compile(r"(?:ha-group-)?auto-pin-(vm|ct)-(\d+)")
+
+
+def name_pin(sid: str) -> str:
+    return f"auto-pin-{sid.replace(':', '-')}"
+
+
+def find_pinned_guest(name: str) -> str:
+    """Return the HA resource that an automatic pin is for, or nothing for another rule or group."""
+    if match := _PIN.fullmatch(name):
+        return f"{match[1]}:{match[2]}"
+    return ""
 
 
 @dataclass(frozen=True)
@@ -73,6 +87,11 @@ class Rule:
     nodes: Mapping[str, int]
     strict: bool
     negative: bool
+    name: str = ""
+
+    @property
+    def is_pin(self) -> bool:
+        return bool(find_pinned_guest(self.name))
 
     @classmethod
     def read(cls, title: str, row: Row) -> Rule:
@@ -81,7 +100,8 @@ class Rule:
             node, _colon, priority = word.partition(":")
             nodes[node] = int(priority or 0)
         guests = frozenset(split_list(get_text(row, "resources")))
-        return cls(title, guests, nodes, bool(get_switch(row, "strict")), row.get("affinity") == "negative")
+        name = get_text(row, "rule") or get_text(row, "group")
+        return cls(title, guests, nodes, bool(get_switch(row, "strict")), row.get("affinity") == "negative", name)
 
     def best(self, online: Collection[str]) -> set[str]:
         ranks = {node: self.nodes.get(node, 0) for node in online if (node in self.nodes) != self.negative}
@@ -158,10 +178,26 @@ class HaView(NodeView):
                     found += rule.guests.difference(found)
         return set(found)
 
+    def find_pin(self, sid: str) -> Rule | None:
+        """Return the automatic pin of a guest, or that of a guest with which it is kept together."""
+        try:
+            if sid not in self.ha_resources:
+                return None
+            bundle = self.list_kept_together(sid)
+        except ApiError as error:
+            # a token that migrates guests needs no Sys.Audit
+            if error.status != 403:
+                raise
+            return None
+        for rule in self.ha_rules:
+            if rule.is_pin and rule.guests & bundle:
+                return rule
+        return None
+
     def find_forbidding_rule(self, sid: str, node: str) -> str:
-        """Return the title of the strict rule by which HA would move a guest away from a node."""
+        """Return the title of the strict rule by which HA would move a guest away from a node. A pin follows its guest."""
         if self.get_requested_state(sid) in ("started", "stopped"):
             for rule in self.ha_rules:
-                if rule.nodes and sid in rule.guests and not rule.best([node]):
+                if rule.nodes and sid in rule.guests and not rule.is_pin and not rule.best([node]):
                     return rule.title
         return ""

@@ -70,6 +70,10 @@ class NodeView(Answers):
         """By node that is online, the address at which the others reach it."""
         return {name: get_text(row, "ip") for name, row in self._members.items() if row.get("online", 1)}
 
+    def list_member_addresses(self) -> list[str]:
+        """Include those of the nodes that are offline."""
+        return sorted(filter(None, (get_text(row, "ip") for row in self._members.values())))
+
     def list_absent_members(self) -> list[str]:
         return sorted(self._members.keys() - self.addresses.keys())
 

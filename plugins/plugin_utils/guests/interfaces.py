@@ -24,7 +24,7 @@ _BELONGS_TO = {"tag": "bridge", "gw": "ip", "gw6": "ip6"}
 
 def add_to_container(item: Options, guest: Guest, connection: Connection) -> None:
     item.put("networks", _networks(guest, {"name": Value("eth0")}, {**connection.interface, **connection.addressing}))
-    if guest.get("ssh_keys"):
+    if guest.get("ssh_keys") or guest.get("ssh_keys") == []:
         _put_keys(item, guest, "ssh_public_keys", guest.values["ssh_keys"])
 
 

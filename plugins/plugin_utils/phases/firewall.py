@@ -9,8 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
+from ...module_utils.resources.firewall.feature_rules import Request
+from ...module_utils.resources.firewall.options import FirewallOptions
+from ..common.switches import read_switch
 from ..validation import features, inventory
-from . import removals
+from ..validation.resources import readable
+from . import removals, selection
+from .backup_conflicts import is_recovering
 from .context import Data, Host
 from .model import Call, Phase, Work
 
@@ -29,17 +34,63 @@ def _declared(host: Host, variables: Iterable[str]) -> inventory.Host:
     return inventory.Host(host.name, {name: host.values.get(name) for name in variables})
 
 
+def _read_options(host: Host) -> dict[str, Any]:
+    """Return the settings that the inventory gives to the firewall of the cluster."""
+    given = next(iter(readable(_declared(host, [FirewallOptions.variable]), FirewallOptions()).values()), None)
+    defaults = {"enable": False, "policy_in": "DROP", "policy_out": "ACCEPT"}
+    if given is None:
+        return {}
+    resets = host.values["pve_firewall_state"] != "merged"
+    return {name: given.get(name) or default for name, default in defaults.items() if resets or name in given}
+
+
+def is_disabled_on_purpose(host: Host) -> bool:
+    return read_switch((host.values.get("pve_firewall_options") or {}).get("enable")) is False
+
+
+def require_for_guests(host: Host) -> Data:
+    """Return the option of C(guest_firewall) that says whether it has to find the cluster's firewall enabled."""
+    enable = _read_options(host).get("enable")
+    comes_later = enable and not selection.active(host) and "firewall" in (host.run.only or ["firewall"])
+    return {"require_cluster_firewall": not (is_disabled_on_purpose(host) or comes_later or is_recovering(host))}
+
+
+def _read_nodes(host: Host, cluster: inventory.Host) -> dict[str, inventory.Host]:
+    """Most clusters have no feature that depends on the names or addresses of their nodes."""
+    hosts = [host.run.host(name) for name in host.run.nodes]
+    has_nftables = any(features.uses_nftables(_declared(node, ["pve_firewall_node_options"])) for node in hosts)
+    has_server = not set(host.run.servers).isdisjoint(host.run.nodes)
+    if not (has_nftables or has_server or features.names_nodes(cluster)):
+        return {}
+    nodes = {}
+    for node in hosts:
+        # the validation reports a value that cannot be read
+        nodes[node.name] = inventory.Host(node.name, {name: node.values.read(name).value for name in features.OF_NODE})
+    return nodes
+
+
 def _cluster_rules(host: Host) -> dict[str, Any]:
     given = _options(host, "rules")
     if not host.values[features.ADD_RULES]:
         return given
-    if "config" not in given:
-        # the inventory does not manage the other rules
-        given["state"] = "merged"
     cluster = _declared(host, features.OF_CLUSTER)
-    nodes = {name: _declared(host.run.host(name), features.OF_NODE) for name in host.run.nodes}
-    needed = features.needs(cluster, nodes, host.run.servers)
-    return {**given, "config": features.with_needed(cluster, needed, list(given.get("config", ())))}
+    nodes = _read_nodes(host, cluster)
+    ipsets, state = host.values.get("pve_firewall_ipsets"), host.values["pve_firewall_state"]
+    request = Request(
+        needs=features.needs(cluster, nodes, host.run.servers),
+        options=_read_options(host),
+        nftables=[features.node_name(node) for node in nodes.values() if features.uses_nftables(node)],
+        drops_blacklist=features.drops_blacklist(ipsets, host.values.absent("pve_firewall_ipsets"), state),
+    )
+    config = features.with_needed(cluster, list(request.needs), list(given.get("config", ())))
+    if request.nftables and not request.drops_blacklist:
+        config = features.with_blacklist(config)
+    if "config" in given:
+        given["config"] = config
+    elif config:
+        # the inventory does not manage the other rules
+        given |= {"config": config, "state": "merged"}
+    return {**given, "features": request.export()}
 
 
 def modules(host: Host) -> Data:

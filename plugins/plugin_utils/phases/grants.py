@@ -8,12 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...module_utils.resources.tracking.grants import GUEST_FIREWALL, RULE_LISTS, USERS, Grant
+from ...module_utils.core.resource import Resource
+from ...module_utils.resources.tracking.grants import ADDRESS, FEATURE, GUEST_FIREWALL, PEER, USERS, Grant
 from ...module_utils.resources.tracking.in_force import list_grants
 from ..backups.storages import WRITES, WRITES_AND_PRUNES
 from ..validation import features
 from . import backup, declarations, provenance
-from .context import Host
+from .context import Data, Host
 from .declarations import KINDS
 
 # Other variables that add to a list
@@ -25,14 +26,25 @@ _CONTRIBUTING = {
 
 def list_granted(host: Host, kind: str) -> Iterator[Grant]:
     resource = KINDS[kind]()
-    for identity, item in declarations.list_items(host, kind, with_derived=kind in RULE_LISTS):
+    if kind == "firewall_rule":
+        listed = {identity for identity, _item in declarations.list_items(host, kind)}
+        derived = {identity for identity, _item in declarations.list_items(host, kind, with_derived=True)} - listed
+        yield from (Grant(kind, identity, FEATURE) for identity in sorted(derived))
+    for identity, item in declarations.list_items(host, kind):
         if kind == GUEST_FIREWALL:
-            rules = resource.field("rules").read(item.get("rules") or [])
-            yield from (grant for grant, _head in list_grants(resource, identity, {"rules": rules}))
+            yield from _list_of_guest(resource, identity, item)
             continue
         yield Grant(kind, identity)
         if kind in USERS and item.get("groups"):
             yield from (Grant(kind, identity, group) for group in resource.field("groups").read(item["groups"]) or ())
+
+
+def _list_of_guest(resource: Resource, vmid: str, item: Data) -> Iterator[Grant]:
+    rules = [rule for rule in resource.field("rules").read(item.get("rules") or []) or () if "state" not in rule]
+    yield from (grant for grant, _head in list_grants(resource, vmid, {"rules": rules}))
+    for option, part in (("addresses", ADDRESS), ("vrrp_peers", PEER)):
+        for address in resource.field(option).read(item.get(option) or []) or ():
+            yield Grant(GUEST_FIREWALL, vmid, f"{part}{address}")
 
 
 def trace_inputs(host: Host, kind: str) -> set[str]:

@@ -13,6 +13,7 @@ from ...module_utils.core.effects import DESTROYS, Change
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Invalid
 from ...module_utils.node.subordinate_ids import list_id_maps
+from ...module_utils.resources.guests.options.written import Written
 from ..guests import ha_states
 from ..guests.connection import NETBOX
 from ..guests.firewalls import MODULE as FIREWALL
@@ -21,7 +22,8 @@ from ..guests.limit import VARIABLE as LIMIT
 from ..guests.limit import Limit
 from ..guests.site import Site, image_volume, used_files
 from ..guests.stages import Stages, Wanted, stages
-from . import exclusion, members, selection
+from . import exclusion, firewall, members, selection
+from .backup_conflicts import is_recovering
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Work
 
@@ -206,6 +208,22 @@ def _with_ha(host: Host, guests: Sequence[Data]) -> list[Data]:
     return ha_states.leave_power_to_ha(guests, resources if isinstance(resources, list) else ())
 
 
+def refuse_power_conflicts(host: Host) -> Work:
+    """The state of an HA resource overrides a C(running) in C(pve_guest_defaults), but not one in the guest's own entry."""
+    resources, found = host.values.read("pve_ha_guests").value, items(host)
+    if not isinstance(resources, list) or is_recovering(host) or host.values["pve_guest_state"] == "deleted":
+        return
+    guests = [*found.guests, *_limit(host).among(_listed(host))]
+    for vmid, resource in ha_states.list_contradictions(
+        resources, [one for one in guests if one.get("state") != "absent"]
+    ):
+        if not Written(found.written_as.get(vmid, {})).is_default("running"):
+            place = f"pve_ha_guests[{resource['sid']}].state"
+            yield Problem(
+                f"{host.name}: {place}: {resource['state']} contradicts running of the guest. Remove one of them."
+            )
+
+
 def modules(host: Host) -> Data:
     values, found = host.values, items(host)
     how = values.pick(
@@ -243,7 +261,15 @@ def _firewalls(host: Host, found: Data) -> Data:
     """Guests without a listed firewall cost no API call. One that is to be removed needs none."""
     gone = removed(_listed(host))
     config = [one for one in found.get(FIREWALL, ()) if vmid_of(one) not in gone]
-    return {FIREWALL: {"config": config, "state": host.values["pve_guest_firewall_state"]}} if config else {}
+    if not config:
+        return {}
+    return {
+        FIREWALL: {
+            "config": config,
+            "state": host.values["pve_guest_firewall_state"],
+            **firewall.require_for_guests(host),
+        }
+    }
 
 
 def _netbox(host: Host) -> Data:

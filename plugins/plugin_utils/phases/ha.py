@@ -67,5 +67,8 @@ def resources(host: Host) -> Work:
             lists[option] = [*lists[option], *absent[option]]
         if members.list_absent(host) or backup_conflicts.is_recovering(host):
             lists["missing"] = "skip"
+        if backup_conflicts.is_recovering(host):
+            lists["recovering"] = True
+        yield from guest.refuse_power_conflicts(host)
         config = {"datacenter_options": {"config": policy} if policy else {}, "ha": lists}
         yield Call({"config": exclusion.added(host, config)})

@@ -57,7 +57,6 @@ PHRASES = {
     "remove it with state: absent and osds": "call the module ceph_osd with state: absent and osds",
     "the OSD with state: absent": "the OSD with pve_ceph_osds_remove",
     "use state deleted": "call its module with state deleted",
-    "remove this one with state deleted": "remove this one with the module replication_job",
     "the item with state deleted": "the item with its module and state deleted",
     "set quorum: false (pve_upgrade_quorum)": "set pve_upgrade_quorum: false",
     "the option guests, or pve_upgrade_guests in the inventory": "pve_upgrade_guests",

@@ -174,6 +174,8 @@ def cluster(host: Host) -> Work:
         parts = {"guest": OF_CLUSTER["guest"]}
     config = dict(_selected(host, parts))
     yield from removed_guests.still_named(host, config)
+    if "vm" in config:
+        yield from guest.refuse_power_conflicts(host)
     yield from list_unknown_files(host, config)
     if host.run.planning and "vm" in config:
         # if such a node gets its quorum back, the run has to look at them

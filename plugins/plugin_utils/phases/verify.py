@@ -48,6 +48,7 @@ from . import (
     tracking,
     verify_access,
     verify_servers,
+    verify_settings,
 )
 from .context import SEEN, Data, Host, cached, node_of
 from .model import Call, Phase, Problem, Work
@@ -243,7 +244,7 @@ def _outcome(host: Host, consumer: Consumer) -> Outcome:
         others += backup.unproven(host, _nodes(host), skipped=_skips(host, "backup"))
     if own_checks(host):
         readings = _readings(host)
-        for reading in ages.readings(readings.usage):
+        for reading in (*ages.readings(readings.usage), *verify_settings.readings(host, readings.usage)):
             examination.judge(reading)
         _examine_dates(host, examination, {one["storage"] for one in readings.usage.get("future_backups", ())})
         queried = replace(readings, remarks=_told(host, examination).warnings).data()
@@ -299,7 +300,8 @@ def read(host: Host) -> Work:
 @PHASE.step("usage_info", reads=True)
 def usage(host: Host) -> Work:
     if _source(host) is host:
-        yield Call({"backup_max_age": _ages(host)["backup"]} if "backup" in _ages(host) else {})
+        max_age = {"backup_max_age": _ages(host)["backup"]} if "backup" in _ages(host) else {}
+        yield Call({**max_age, "settings": True})
 
 
 @PHASE.step("planned_changes", reads=True)

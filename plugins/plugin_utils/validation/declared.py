@@ -49,6 +49,8 @@ def index_interfaces(rows: Iterable[Item]) -> dict[str, Item]:
 class DeclaredState:
     """C(host) speaks for the cluster or the backup server. C(guests): items of their modules, by VMID."""
 
+    pins_guests = True
+
     def __init__(self, inventory: Inventory, host: Host, guests: Mapping[str, Item]) -> None:
         self._inventory = inventory
         self._host = host

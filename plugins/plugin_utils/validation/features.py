@@ -6,7 +6,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
 
 from ...module_utils.resources.datacenter import DatacenterOptions
 from ...module_utils.resources.firewall import rules, traffic
@@ -38,6 +39,13 @@ def uses_nftables(node: Host) -> bool:
     return any(options.get("nftables") for options in readable(node, FirewallNodeOptions()).values())
 
 
+def names_nodes(cluster: Host) -> bool:
+    """Return whether a setting of the cluster needs rules that depend on its nodes."""
+    datacenter = next(iter(readable(cluster, DatacenterOptions()).values()), {})
+    transfers = [datacenter.get(name) or {} for name in ("migration", "replication")]
+    return bool(cluster.get("pve_ceph_rgw")) or any(transfer.get("type") == "insecure" for transfer in transfers)
+
+
 def needs(cluster: Host, nodes: Mapping[str, Host], servers: Collection[str]) -> list[traffic.Need]:
     """C(cluster): any node. C(nodes) and C(servers) are by inventory name."""
     addresses = [address(node.get("pve_host_address")) for node in nodes.values()]
@@ -53,6 +61,22 @@ def needs(cluster: Host, nodes: Mapping[str, Host], servers: Collection[str]) ->
         nftables=[node_name(node) for node in nodes.values() if uses_nftables(node) and len(nodes) > 1],
     )
     return list(traffic.needs(features))
+
+
+def drops_blacklist(
+    ipsets: Iterable[Mapping[str, Any]] | None, absent: Iterable[Mapping[str, Any]], state: str
+) -> bool:
+    """Return whether a run removes that IP set. C(ipsets): None if the inventory has no such list."""
+    if any(ipset.get("name") == "blacklist" for ipset in absent):
+        return True
+    return state == "overridden" and ipsets is not None and all(ipset.get("name") != "blacklist" for ipset in ipsets)
+
+
+def with_blacklist(listed: list[rules.Rule]) -> list[rules.Rule]:
+    """For nftables, to which that IP set means nothing."""
+    if rules.key(rules.BLACKLIST) in {rules.key(rules.read_rule(rule)) for rule in listed}:
+        return listed
+    return [dict(rules.BLACKLIST), *listed]
 
 
 def with_needed(cluster: Host, needed: list[traffic.Need], listed: list[rules.Rule]) -> list[rules.Rule]:

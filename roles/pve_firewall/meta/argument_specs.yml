@@ -64,8 +64,8 @@ argument_specs:
         description: Apply changes that would drop SDN or Ceph traffic that running guests depend on.
       pve_firewall_feature_rules:
         type: bool
-        default: false
+        default: true
         version_added: 0.5.0
         description: >-
-          Add the cluster rules that the features of the inventory need, such as Ceph, SDN and a migration network. They come
-          before O(pve_firewall_rules).
+          Add the cluster rules that an enabled firewall lacks for the features of the inventory, such as Ceph, SDN and a
+          migration network. They come before O(pve_firewall_rules).

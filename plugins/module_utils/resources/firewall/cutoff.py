@@ -39,6 +39,10 @@ class Dependents:
             return []
         return list(traffic.needs(Features(sdn=self._sdn, ceph=self._ceph_networks())))
 
+    def read_features(self) -> Features:
+        """Include a Ceph that no storage uses."""
+        return Features(sdn=self._sdn, ceph=self._read_ceph_networks())
+
     def findings(self, before: Firewall, after: Firewall) -> Iterator[Finding]:
         for need in self.needs:
             old = set(self._breaking(before, need))
@@ -98,8 +102,9 @@ class Dependents:
         return {storage.name for storage in ClusterView(self.api).list_ceph_storages("rbd")}
 
     def _ceph_networks(self) -> list[str] | None:
-        if not self._ceph_storages:
-            return None
+        return self._read_ceph_networks() if self._ceph_storages else None
+
+    def _read_ceph_networks(self) -> list[str]:
         try:
             settings = ceph_conf.parse(self.api.get("/nodes/{node}/ceph/cfg/raw")).get("global", {})
         except ApiError:

@@ -15,14 +15,15 @@ from ...api.connection import Api
 from ...core.changes import Change, Present, Wanted, outcome, refuse
 from ...core.effects import INTERRUPTS
 from ...core.errors import ProxmoxError
-from ...core.findings import Finding, missing
-from ...core.kinds import BOOL
-from ...core.resource import Field, Item, Reference, Resource, Variant
+from ...core.findings import Finding, expected, listed, missing
+from ...core.kinds import BOOL, each
+from ...core.resource import PRESENCE, Field, Item, Reference, Resource, Variant
 from ...guests.guest import Guest as ListedGuest
 from ...view.cluster import ClusterView
 from ..cluster import Guest
 from ..sdn.objects import Vnet
-from . import existing, guest_files, guest_lists, icmp, reorder, rules, shared_addresses
+from ..tracking.grants import ADDRESS, PEER, Grant
+from . import existing, guest_effect, guest_files, guest_lists, icmp, reorder, rules, shadows, shared_addresses
 from .guest_files import LISTS, Row
 from .lockout import rules_of
 from .objects import ORDER_NOTE, Alias, IpSet, SecurityGroup
@@ -32,7 +33,27 @@ from .shared_addresses import ADDRESSES
 
 _NAMED: Mapping[str, type[Resource]] = {"alias": Alias, "ipset": IpSet}
 _IFACE = {"type": "str", "description": "Network interface that the rule applies to, such as V(net0)."}
-_RULES = replace(rules.GIVEN_RULES, option={**rules.GIVEN_RULES.option, "options": rules.SPEC | {"iface": _IFACE}})
+_STATE = {**rules.STATE, "version_added": "0.8.0"}
+
+
+def _read_rule(given: Mapping[str, Any]) -> Rule:
+    """Only an absent rule keeps its C(state)."""
+    if given.get("state") not in (None, *PRESENCE):
+        raise expected(" or ".join(PRESENCE), given["state"]).inside("state")
+    rule = rules.read_rule({name: value for name, value in given.items() if name != "state"})
+    return {**rule, "state": "absent"} if given.get("state") == "absent" else rule
+
+
+def _list_staying(item: Item) -> list[Rule]:
+    """An empty rule takes the place of an absent one, so that the others keep their positions."""
+    return [{} if "state" in rule else rule for rule in item.get("rules") or ()]
+
+
+_RULES = replace(
+    rules.GIVEN_RULES,
+    read=lambda given: list(each(given, _read_rule)) or None,
+    option={**rules.GIVEN_RULES.option, "options": rules.SPEC | {"iface": _IFACE, "state": _STATE}},
+)
 
 
 class GuestFirewall(WithLists):
@@ -49,7 +70,10 @@ class GuestFirewall(WithLists):
         " are not listed.",
     )
     notes = (
-        "The firewall only filters network interfaces with C(firewall=true), and only while that of the cluster is enabled.",
+        "The firewall only filters network interfaces with C(firewall=true). When the module enables a firewall, it sets that"
+        " flag on each interface that does not have C(firewall=false). That requires the privilege C(VM.Config.Network).",
+        "Rules, a policy or O(config[].ipfilter) enable the firewall of a guest that the same call of"
+        " M(baremetal.proxmox.resources) creates. To add them to a disabled firewall, set O(config[].enable) either way.",
         "Rules and IP sets can name the aliases and IP sets of the guest and of the cluster. Those of the guest take"
         " precedence. Write V(dc/NAME) or V(guest/NAME) to choose. Rules of type V(forward) are not available for guests.",
         ORDER_NOTE,
@@ -80,6 +104,16 @@ class GuestFirewall(WithLists):
 """
 
     path = "/cluster/resources"
+    runner = "resources.firewall.guest_run.GuestFirewallModule"
+    options = {
+        "require_cluster_firewall": {
+            "description": "The firewall of a guest only filters while that of the cluster is enabled. If it is not, V(true)"
+            " refuses to enable a guest's firewall or to add to it, and V(false) accepts that. By default, the module warns.",
+            "type": "bool",
+            "version_added": "0.8.0",
+        },
+    }
+    is_for_new_guests = False
     reported = ("answers",)
     separable = True
     key = Field("vmid", "VMID of the guest.", pattern="[1-9][0-9]{2,8}", meaning="a VMID")
@@ -128,6 +162,9 @@ class GuestFirewall(WithLists):
         self._given: dict[str, Wanted] = {}
         # by the value of the option addresses
         self._interfaces: dict[tuple[str, ...], str] = {}
+        # by VMID, the interfaces that get their flag
+        self._flagged: dict[str, list[str]] = {}
+        self._api: Api | None = None
 
     # -- reading
 
@@ -139,6 +176,7 @@ class GuestFirewall(WithLists):
         listed_guests = ClusterView(api).guests if identities is None or identities else {}
         guests = {vmid: guest for vmid, guest in listed_guests.items() if identities is None or vmid in identities}
         self._guests |= guests
+        self._api = api
         found = []
         for vmid, guest in guests.items():
             row = guest_files.read(api, guest)
@@ -155,13 +193,41 @@ class GuestFirewall(WithLists):
         return [*super().unknown(row, variant), *existing.unknown(row.get("answers", {}))]
 
     def gathered(self, present: Present) -> Item:
-        return {**super().gathered(present), **existing.understood(present.values.get("rules", ()))}
+        item = {**super().gathered(present), **existing.understood(present.values.get("rules", ()))}
+        return {**item, "enable": False} if guest_effect.asks_to_filter(item) else item
+
+    def state_consents(self, present: Present) -> Item:
+        return {"enable": False} if self.gathered(present).get("enable") is False else {}
+
+    def list_derived(self, identity: str, values: Item) -> Iterator[tuple[Grant, Item]]:
+        for address in shared_addresses.list_filtered(values):
+            yield Grant(self.module, identity, f"{ADDRESS}{address}"), {"address": address}
+        for peer in dict.fromkeys(shared_addresses.list_peers(values)):
+            yield Grant(self.module, identity, f"{PEER}{peer}"), {"peer": peer}
+
+    def is_needed(self, identity: str, entry: Item) -> bool:
+        if "address" not in entry:
+            return False
+        return self._api is None or guest_effect.has_address(self._api, self._guests[identity], entry["address"])
 
     # -- planning
 
     @classmethod
     def built_on(cls) -> set[type[Resource]]:
         return {Guest, Alias, IpSet, SecurityGroup, Vnet}
+
+    def _is_new(self, vmid: str) -> bool:
+        return self.is_for_new_guests or vmid not in self._guests
+
+    def _is_enabled(self, vmid: str) -> bool:
+        return bool(int(self._rows.get(vmid, {}).get("enable") or 0))
+
+    def _is_undecided(self, item: Wanted) -> bool:
+        return guest_effect.asks_to_filter(item.values) and not (self._is_new(item.key) or self._is_enabled(item.key))
+
+    def ignored(self, api: Api, items: Sequence[Wanted]) -> Iterable[Finding]:
+        for item in filter(self._is_undecided, items if self.state != "gathered" else ()):
+            yield item.finding("enable", guest_effect.UNDECIDED, guest_effect.DECIDE, warning=True)
 
     def settle(self, api: Api, items: Sequence[Wanted]) -> Sequence[Wanted]:
         # before they are combined with the present rules, so that the positions are those that the user knows
@@ -171,8 +237,18 @@ class GuestFirewall(WithLists):
                 addresses = item.values["addresses"]
                 config = ClusterView(api).read_config(self._guests[item.key])
                 self._interfaces[tuple(addresses)] = _interface(config.settings, addresses)
-        self._given = {item.key: self._with_unknown(item) for item in items}
+        self._given = {item.key: self._with_unknown(self._complete(item)) for item in items}
         return list(self._given.values())
+
+    def _complete(self, item: Wanted) -> Wanted:
+        """Return the item with an implied C(enable), and with its absent rules as withdrawn ones."""
+        values, given = dict(item.values), item.values.get("rules") or ()
+        if guest_effect.asks_to_filter(values) and not self._is_undecided(item):
+            values["enable"] = True
+        absent = [rules.matching(rule) for rule in given if "state" in rule]
+        if absent:
+            values["rules"] = [rule for rule in given if "state" not in rule]
+        return replace(item, values=values, withdrawn=(*item.withdrawn, *absent))
 
     def _with_unknown(self, item: Wanted) -> Wanted:
         """Aliases and IP sets with keys that are not understood count as listed."""
@@ -185,9 +261,14 @@ class GuestFirewall(WithLists):
         return replace(item, values=values)
 
     def withdraw(self, item: Wanted, present: Item) -> Item:
+        """C(item.withdrawn) has rules, and the entries of C(list_derived)."""
+        addresses, peers = ({entry[name] for entry in item.withdrawn if name in entry} for name in ("address", "peer"))
+        dropped = [entry for entry in item.withdrawn if "type" in entry]
+        staying = shared_addresses.without_peers(present, peers)
         return {
             **present,
-            "rules": reorder.withdraw(present.get("rules", ()), item.withdrawn, item.values.get("rules") or ()),
+            "ipsets": shared_addresses.without_addresses(present, addresses),
+            "rules": reorder.withdraw(staying, dropped, item.values.get("rules") or ()),
         }
 
     def prepare(self, values: Item, present: Item | None) -> Item:
@@ -195,19 +276,28 @@ class GuestFirewall(WithLists):
         kept = (present or {}) if self.state == "merged" else {}
         for name in ("aliases", "ipsets"):
             values[name] = guest_lists.combined(kept.get(name, []), values.get(name) or [])
-        values["rules"] = reorder.combine(self.state, (present or {}).get("rules", []), values.get("rules") or [])
+        given = list(filter(None, _list_staying(values)))
+        values["rules"] = reorder.combine(self.state, (present or {}).get("rules", []), given)
         interface = self._interfaces.get(tuple(addresses), "net0")
         values["ipsets"] = shared_addresses.ipsets({**kept, **values}, interface, addresses)
         values["rules"] = shared_addresses.rules({**kept, **values}, peers)
         return {**values, **{name: values[name] or None for name in LISTS}}
 
     def check(self, item: Item) -> Iterable[Finding]:
-        given = (rule for rule in item.get("rules") or () if rule.get("comment") != shared_addresses.COMMENT)
-        return existing.check_added(given, self._present_rules(item["vmid"]), of_guest=True)
+        given = [rule for rule in _list_staying(item) if rule.get("comment") != shared_addresses.COMMENT]
+        yield from existing.check_added(given, self._present_rules(item["vmid"]), of_guest=True)
+        staying = set(map(rules.key, given))
+        for index, rule in enumerate(item.get("rules") or ()):
+            if "state" in rule and rules.key(rule) in staying:
+                yield Finding(f"rules[{index}].state", "the same rule is also listed as present")
 
     def arrange(self, changes: Sequence[Change], present: Mapping[str, Present]) -> Sequence[Change]:
         """A change that is planned again has to be combined with the lists that exist then."""
         return [replace(one, wanted=self._given.get(one.key, one.wanted)) for one in changes]
+
+    def summary(self, change: Change) -> str:
+        slots = self._flagged.get(change.key)
+        return f"sets firewall: true on {listed(slots)}" if slots else ""
 
     def effects(self, change: Change) -> Iterable[str]:
         yield from super().effects(change)
@@ -220,7 +310,8 @@ class GuestFirewall(WithLists):
     def references(self, item: Item) -> Iterator[Reference]:
         if "vmid" in item:
             yield Reference("vmid", Guest, str(item["vmid"]))
-        for index, rule in enumerate(item.get("rules") or ()):
+        item = {**item, "rules": _list_staying(item)}
+        for index, rule in enumerate(item["rules"]):
             if rule.get("type") == "group":
                 yield Reference(f"rules[{index}].action", SecurityGroup, rule["action"])
         for where, text in guest_lists.addresses(item):
@@ -252,7 +343,6 @@ class GuestFirewall(WithLists):
 
     def problems(self, api: Api, changes: Sequence[Change]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
-        planned = api.expected(Guest)
         for change in changes:
             item = self.named_anew(change)
             yield from icmp.problems(api, change, "rules", item.get("rules") or ())
@@ -262,17 +352,43 @@ class GuestFirewall(WithLists):
                     problem = missing(_NAMED[name[0]].name, name[1], own)
                     # a clone gets those of its source
                     yield change.finding(where, problem, "List it for this guest", pending=not change.present)
-            if change.to_set.get("enable") and change.present and change.key not in planned:
-                yield from self._without_effect(api, change)
+            if change.action != "delete":
+                yield from (finding.inside(change.where) for finding in self._check_effect(api, change))
 
-    def _without_effect(self, api: Api, change: Change) -> Iterator[Finding]:
-        if ClusterView(api).is_offline(self._guests[change.key].node):
+    def _check_effect(self, api: Api, change: Change) -> Iterator[Finding]:
+        before, after = outcome(self, change)
+        given = self._given.get(change.key, change.goal)
+        listed_rules = given.values.get("rules") or ()
+        for finding in shadows.check_added(before.get("rules", ()), after.get("rules", ()), listed_rules):
+            yield finding.inside("rules")
+        if not guest_effect.tightens(change, before, after):
             return
-        nics = ClusterView(api).read_config(self._guests[change.key]).nics.values()
-        if nics and not any(nic.firewall for nic in nics):
-            problem = f"no effect, because no interface of {self._guests[change.key].title} uses the firewall"
-            general = "no effect, because no interface of the guest uses the firewall"
-            yield change.finding("enable", problem, "Set firewall: true in its networks", warning=True, general=general)
+        if self._is_undecided(given):
+            yield Finding("enable", guest_effect.UNDECIDED, guest_effect.DECIDE)
+        elif after.get("enable"):
+            yield from guest_effect.check_cluster(api, api.options["require_cluster_firewall"])
+            yield from self._choose_interfaces(api, change.key)
+
+    def _choose_interfaces(self, api: Api, vmid: str) -> Iterator[Finding]:
+        """A firewall that filters some interfaces may have left the others out on purpose."""
+        view, guest = ClusterView(api), self._guests.get(vmid)
+        if guest is None:
+            return
+        is_offline = view.is_offline(guest.node)
+        if is_offline and view.is_remote:
+            yield Finding("enable", f"{guest.node} is offline, so the interfaces cannot be checked", warning=True)
+            return
+        config = view.read_settings(guest) if is_offline else view.read_config(guest)
+        if self._is_enabled(vmid) and guest_effect.is_filtered(config) and not self._is_new(vmid):
+            return
+        self._flagged[vmid] = guest_effect.list_undecided(config)
+        if self._flagged[vmid] and is_offline:
+            yield Finding(
+                "enable", f"{listed(self._flagged[vmid])} cannot get firewall: true while {guest.node} is offline"
+            )
+        elif config.nics and not (self._flagged[vmid] or guest_effect.is_filtered(config)):
+            general = "no effect, because all interfaces of the guest have firewall: false"
+            yield Finding("enable", general, "Remove that from its networks", warning=True)
 
     def _present_rules(self, vmid: str) -> Sequence[Rule]:
         found: Sequence[Rule] = self._rows.get(vmid, {}).get("rules", ())
@@ -284,6 +400,9 @@ class GuestFirewall(WithLists):
         if change.present is None:
             raise ProxmoxError("the guest no longer exists.")
         before, after = ({**one, "vmid": change.key} for one in outcome(self, change))
+        if self._flagged.get(change.key):
+            # first, because the next run would take an enabled firewall for finished
+            guest_effect.flag_interfaces(api, self._guests[change.key])
         guest_files.write(api, guest_files.path(self._guests[change.key]), change.present.raw, before, after)
 
 

@@ -247,12 +247,15 @@ def without(now: Sequence[Rule], given: Sequence[Rule]) -> list[Rule]:
 
 
 def withdraw(now: Sequence[Rule], withdrawn: Sequence[Rule], given: Sequence[Rule]) -> list[Rule]:
-    """Remove every copy of the withdrawn rules. A new rule that differs from one in a single key takes its position."""
-    gone, known = set(map(key, withdrawn)), set(map(key, now))
+    """Remove every copy of the withdrawn rules, or only those with its comment if one has any.
+
+    A new rule that differs from one in a single key takes its position.
+    """
+    gone, known = {(key(rule), rule.get("comment")) for rule in withdrawn}, set(map(key, now))
     new = [rule for rule in given if key(rule) not in known] if gone else []
     result = []
     for rule in now:
-        if key(rule) not in gone:
+        if gone.isdisjoint({(key(rule), None), (key(rule), rule.get("comment"))}):
             result.append(rule)
         elif edited := next((one for one in new if _count_differences(one, rule) == 1), None):
             new.remove(edited)

@@ -19,6 +19,7 @@ from typing import Any
 from ...core.findings import Finding, expected, listed
 from ...core.kinds import Kind, each, option_name, read_bool
 from ...core.parsers import read_address, tidied
+from ...core.resource import PRESENCE
 
 Rule = dict[str, Any]
 
@@ -130,6 +131,12 @@ MACROS: Mapping[str, str] = {
     "Webmin": "tcp/10000",
     "Whois": "tcp/43",
 }
+# The comments of the rules that the role adds for the features in traffic.py
+_FOR_FEATURE = re.compile(
+    r"For (?:corosync|(?:SSH|the API) between the nodes|Ceph|VRRP of the object gateways|backups to a node|the IP set blacklist"
+    r"|(?:insecure )?(?:migration|replication)|\w+ of (?:zone|controller|fabric) \S+|(?:DHCP|DHCPv6|DNS) on \S+)"
+)
+BLACKLIST: Rule = {"type": "in", "action": "DROP", "source": "+blacklist", "comment": "For the IP set blacklist"}
 _MACRO_NAMES = {name.lower(): name for name in MACROS}
 
 
@@ -208,6 +215,12 @@ SPEC: dict[str, dict[str, Any]] = {
     "log": {"type": "str", "choices": list(LOG_LEVELS), "description": "Log level for matching packets."},
     "comment": {"type": "str", "description": "Comment."},
 }
+STATE = {
+    "type": "str",
+    "choices": list(PRESENCE),
+    "description": "V(absent) removes every rule that is the same as this one.",
+    "version_added": "0.5.0",
+}
 _OPTION = {"type": "list", "elements": "dict", "options": SPEC}
 # No form has a list of rules: it is written rule by rule
 RULES = Kind("rules", lambda given: list(map(tidy, each(given, read_rule))) or None, lambda _rules: "", _OPTION)
@@ -234,6 +247,10 @@ def key(rule: Mapping[str, Any]) -> tuple[str, ...]:
 def matching(rule: Mapping[str, Any]) -> Rule:
     """Return the C(key) of a rule as a rule."""
     return {name: value for name, value in zip(_MATCH, key(rule), strict=True) if value}
+
+
+def is_for_feature(rule: Mapping[str, Any]) -> bool:
+    return bool(_FOR_FEATURE.fullmatch(str(rule.get("comment", ""))))
 
 
 def identify(rule: Mapping[str, Any]) -> tuple[str, Rule]:

@@ -23,6 +23,9 @@ class WithLists(Resource):
     state = "merged"
     stated: frozenset[str] = frozenset()
 
+    def begin(self, api: Api, wanted: Sequence[Wanted]) -> None:
+        """Look at the items, before anything is read."""
+
 
 class ListsModule(ResourceModule):
     resource: WithLists
@@ -30,4 +33,5 @@ class ListsModule(ResourceModule):
     def result(self, module: Options, api: Api, wanted: Sequence[Wanted], **limits: Any) -> dict[str, Any]:
         self.resource.state = module.params["state"]
         self.resource.stated = frozenset(item.key for item in wanted if not item.absent)
+        self.resource.begin(api, wanted)
         return super().result(module, api, wanted, **limits)

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import contextlib
 import ipaddress
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ...core.findings import expected
 from ...core.kinds import SET, Kind
@@ -57,6 +57,22 @@ def ipsets(item: Item, interface: str, addresses: Iterable[str]) -> list[Entry]:
     return combined(now, [{"name": name, "members": sorted([*members, *new], key=lambda one: str(one["cidr"]))}])
 
 
+def list_filtered(item: Row) -> Iterator[str]:
+    """Yield the members of the IP filters."""
+    for name, ipset in by_name(item.get("ipsets")).items():
+        if name.startswith(_FILTER):
+            yield from (member["cidr"] for member in ipset.get("members", ()) if not member.get("nomatch"))
+
+
+def without_addresses(item: Row, addresses: Collection[str]) -> list[Entry]:
+    """Return the IP sets without these members of the IP filters."""
+    result = []
+    for ipset in item.get("ipsets") or ():
+        staying = [member for member in ipset.get("members", ()) if member["cidr"] not in addresses]
+        result.append({**ipset, "members": staying} if ipset["name"].startswith(_FILTER) else ipset)
+    return result
+
+
 def _decided(members: Iterable[Member], address: str) -> bool:
     """Whether the address itself is listed, or the smallest network around it counts."""
     around = {}
@@ -76,6 +92,19 @@ def rules(item: Item, peers: Sequence[str]) -> list[Rule]:
     earlier = {key(rule): rule for rule in now if rule.get("comment") == COMMENT}
     front = [tidy({**earlier.get(key(rule), rule), "enable": True}) for rule in needed]
     return [*front, *(rule for rule in now if rule in others or key(rule) not in map(key, front))]
+
+
+def _get_peer(rule: Rule) -> str | None:
+    return rule.get("source") or rule.get("dest") if rule.get("comment") == COMMENT else None
+
+
+def list_peers(item: Row) -> Iterator[str]:
+    """Yield the guests for which an earlier run has added rules."""
+    yield from filter(None, map(_get_peer, item.get("rules") or ()))
+
+
+def without_peers(item: Row, peers: Collection[str]) -> list[Rule]:
+    return [rule for rule in item.get("rules") or () if _get_peer(rule) not in peers]
 
 
 def _missing(now: Sequence[Rule], peers: Sequence[str], policy_out: str) -> Iterator[Rule]:

@@ -48,6 +48,9 @@ class Container(ManagedGuest):
         "Volumes only grow. Removing a mount point keeps its volume as an unused disk of the container.",
         "Settings that Proxmox cannot apply to a running container are pending until it restarts. The module returns them as"
         " RV(pending), and restarts the container only with O(config[].restart).",
+        "A changed O(config[].password) or O(config[].ssh_public_keys), and those of a clone, are set inside the running"
+        " container. They are refused for a stopped container, and with O(api_host). V(on_create) in"
+        " O(config[].update_password) keeps both.",
         "Before the first change, the module checks node, template and storages of new containers.",
         "To remove a container, repeat its VMID and host name in O(allow_remove), such as V(120 dns). Its volumes are destroyed,"
         " and it is removed from backup jobs, replication jobs and HA. A protected container is never removed.",
@@ -178,8 +181,8 @@ class Container(ManagedGuest):
             "memory", "Memory in MiB, or a size such as V(2G).", MEBIBYTES, default=512, resets=True, limits=(16, 2**31)
         ),
         Field("swap", "Swap in MiB, or a size such as V(2G).", MEBIBYTES, default=512, resets=True, limits=(0, 2**31)),
-        Field("password", "Password of root. Only used at creation.", secret=True, transient=True),
-        Field("ssh-public-keys", "SSH keys of root. Only used at creation.", KEYS, transient=True),
+        Field("password", "Password of root.", secret=True, transient=True),
+        Field("ssh-public-keys", "SSH keys of root. An empty list removes them.", KEYS, transient=True),
         Field(
             "unprivileged",
             "Run the container unprivileged, which is the default for new containers.",

@@ -20,7 +20,7 @@ from ...guests.guest import CONTAINER, VM, Guest
 from ...guests.needs import Needs
 from ...guests.values import get_switch
 from ...view.cluster import ClusterView
-from ...view.fit import Obstacle, check_newer_data, list_obstacles, take_space
+from ...view.fit import VITAL, Obstacle, check_newer_data, list_obstacles, take_space
 from ...view.guests import GuestStatus
 from ..replication.readiness import Readiness
 from .actions import about, check_lock
@@ -124,8 +124,8 @@ class Migration:
             return list_obstacles(self.view, self._needs, self.target, _LEFT_TO_PROXMOX)
         obstacles = []
         for obstacle in list_obstacles(self.view, self._needs, self.target, (*_LEFT_TO_PROXMOX, "maintenance")):
-            # the guest has run there, so its bridge may be in an included file, which the API does not list
-            obstacles.append(replace(obstacle, is_certain=obstacle.is_certain and obstacle.kind != "bridge"))
+            # the guest has run with that CPU and network, and the API does not list what included files set up
+            obstacles.append(replace(obstacle, is_certain=obstacle.is_certain and obstacle.kind not in VITAL))
         return obstacles
 
     def take_space(self) -> None:
@@ -222,10 +222,10 @@ class Migration:
             yield Finding("node", problem, f"Upgrade {self.target} first")
 
     def check_rules(self) -> Iterator[Finding]:
-        """The cause node-affinity names the guest itself (PVE/HA/Helpers.pm)."""
+        """The cause node-affinity names the guest itself (PVE/HA/Helpers.pm). An automatic pin follows the guest."""
         title, target = self.guest.title, self.target
         causes = [one for one in self._objections.get("blocking-ha-resources") or () if one["sid"] not in self.harmless]
-        if any(one.get("cause") == "node-affinity" for one in causes):
+        if any(one.get("cause") == "node-affinity" for one in causes) and not self.view.find_pin(self.guest.sid):
             yield Finding("node", f"a node affinity rule keeps {title} on other nodes than {target}")
         if names := sorted({str(one["sid"]) for one in causes if one.get("cause") != "node-affinity"}):
             yield Finding("node", f"an HA rule keeps {title} away from {listed(names)} on {target}")

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...api.connection import Api
-from ...control import settling
+from ...control import ha, settling
 from ...control.tasks import await_tasks
 from ...core import wording, workers
 from ...core.effects import INTERRUPTS, MOVES_DATA
@@ -59,6 +59,20 @@ class Move:
         if not self.is_managed:
             self._request(api, self.guest, deadline)
             return
+        pin = ClusterView(api).find_pin(self.guest.sid)
+        if pin is None or self.target in pin.nodes:
+            self._move_managed(api, deadline)
+            return
+        ha.set_pin(api, pin, [*pin.nodes, self.target])
+        try:
+            self._move_managed(api, deadline)
+        finally:
+            # its disks have gone along. site.yml adds the other nodes that suit it.
+            guest = self._locate(api)
+            if guest.ha_state not in MOVING:
+                ha.set_pin(api, pin, [self.target] if guest.node == self.target else pin.nodes)
+
+    def _move_managed(self, api: Api, deadline: Deadline) -> None:
         # the HA manager may have moved it together with the one before, or is about to
         await_migration(ClusterView(api), self._locate(api), deadline.left)
         if (guest := self._locate(api)).node != self.target:

@@ -64,6 +64,11 @@ class NodeFiles:
         """Run a program, and return its output."""
         return self._execute(node, list(words), " ".join(words[:2]), "", self._api.patience)
 
+    def run_in_container(self, node: str, vmid: str, script: str, text: str) -> None:
+        words = ["pct", "exec", vmid, "--", "sh", "-ec", f"PATH=$PATH:/usr/sbin:/sbin; {script}", "sh"]
+        self._execute(node, [*words, str(len(text.encode()))], f"container {vmid}", text, 60)
+        self._api.writes += 1
+
     def _run(self, node: str, script: str, path: str, *arguments: str, text: str = "", seconds: float = 60) -> str:
         if self._api.host:
             raise InputError(f"{path}: {NEEDS_NODE}.")

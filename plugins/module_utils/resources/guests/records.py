@@ -21,11 +21,11 @@ from ...node.files import write
 from ...node.machine import Machine
 
 _PRIVATE = "/etc/pve/priv"
-_FORMATS = {"guests": Format(), "images": Format(), "rebuilds": Format(), "tokens": Format(), "secrets": Format()}
+_FORMATS = {subject: Format() for subject in ("guests", "images", "rebuilds", "tokens", "secrets", "replication")}
 
 
 class Records:
-    """C(subject): V(guests), V(images), V(rebuilds), V(tokens) or V(secrets)."""
+    """C(subject): V(guests), V(images), V(rebuilds), V(tokens), V(secrets) or V(replication)."""
 
     def __init__(self, api: Api, subject: str) -> None:
         self.machine = Machine()

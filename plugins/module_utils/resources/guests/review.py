@@ -36,6 +36,7 @@ from .checks import (
     passwords,
     removal,
     settings,
+    sources,
     start,
     storage_names,
     stray_volumes,
@@ -133,6 +134,7 @@ class Review:
         if self._list_staying():
             yield from addresses.check_addresses(list(self._whole_guests.values()), self._view, self._list_removed())
         yield from self._review_for_kind()
+        yield from _run_checks([sources.check_images, sources.check_firewall], self._list_staying(), self._view)
         self._summarize_new_guests()
 
     def _store(self, change: Change) -> None:

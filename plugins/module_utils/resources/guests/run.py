@@ -20,7 +20,7 @@ from ...core.history import recording
 from ...core.options import Options
 from ...core.resource import Item
 from ...core.workers import Job
-from ...guests.guest import BACKUP_LOCK
+from ...guests.guest import BACKUP_LOCK, CONTAINER
 from ...guests.options import parse_options
 from ...view.cluster import ClusterView
 from .. import postponing
@@ -37,6 +37,7 @@ from .apply.session import Form, Session
 from .apply.update import update_guest
 from .checks.lost_guests import check_lost_guests
 from .images import GuestImage, volume_id
+from .logins import Logins
 from .options.definition import GuestDefinition
 from .planning.merge import MergeRules
 from .planning.plan import plan_change
@@ -72,6 +73,9 @@ class GuestRun(ManyAtOnce):
         self._settled_items = SettledItems({}, {})
         # as they were last read
         self._present: dict[str, Present] = {}
+        # as they were before the first change, once there are logins to compare
+        self._existing: dict[str, Present] = {}
+        self._logins = Logins(request, api, self._rebuilds.origins, module.warn)
 
     def _look(self) -> ClusterView:
         images = set(map(volume_id, self.api.expected(GuestImage)))
@@ -115,6 +119,8 @@ class GuestRun(ManyAtOnce):
                 values = super().result(state, list(map(rebuilds.rewrite_as_new, wanted)), unlisted=unlisted)
                 if self._finish_interrupted_rebuilds():
                     values["after"] = self.listing(self._read().values())
+                if logins := self._logins.apply(self._existing, check_mode=self.module.check_mode):
+                    values |= {"changed": True, "changes": [*values["changes"], *logins]}
             except ProxmoxError as error:
                 rebuilds.explain_progress(error)
                 raise
@@ -194,7 +200,11 @@ class GuestRun(ManyAtOnce):
     def _settled(self, wanted: Sequence[Wanted]) -> list[Wanted]:
         judge(self.module, self._review.review_existing_guests(wanted, self._present))
         self._settled_items = settle_items(self._request.definition, wanted, self._present, self._view)
-        return list(self._settled_items.items.values())
+        items = list(self._settled_items.items.values())
+        if self._request.definition.kind is CONTAINER and self._request.state != "gathered":
+            self._existing = self._present
+            judge(self.module, self._logins.review(items, self._existing))
+        return items
 
     def make_planner(self, state: str, allow: Collection[str], keep: Collection[str]) -> GuestPlanner:
         rules = MergeRules(self._request.resets_omitted, self._view)
@@ -221,12 +231,16 @@ class GuestRun(ManyAtOnce):
         super().make(change)
         if change.action == "delete":
             self._rebuilds.forget_guest(change.key)
+            self._logins.forget(change)
         elif change.action == "create":
             self._record_origin(change.key, None)
 
     def _make_rebuild(self, change: Change) -> None:
         """The history has one line for all steps."""
         with recording.making(self._rebuilds.declare(change.key).changes):
+            if self.api.forecast:
+                # it gets its old firewall back before it starts
+                self.api.forecast.new_firewalls.pop(change.key, None)
             if change.action == "create":
                 self._rebuilds.destroy_old_guest(change.key)
             super().make(change)
@@ -258,6 +272,8 @@ class GuestRun(ManyAtOnce):
             return
         if plan.is_new:
             self._review.predecessors.protect(self.api, int(change.key))
+            if plan.kind is CONTAINER:
+                self._logins.begin(self._settled_items.items.get(change.key, change.goal))
             create_guest(self._session, change, form)
         else:
             update_guest(self._session, change, form)

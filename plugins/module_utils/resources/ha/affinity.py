@@ -10,6 +10,7 @@ together before the first call. Disabled rules do not count. Pure: nothing here 
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
@@ -73,8 +74,10 @@ def _list(names: Iterable[str]) -> str:
 
 
 def _located_twice(located: Sequence[Rule]) -> Iterable[tuple[str, str]]:
-    for one in located:
-        for other in located:
+    counts = Counter(sid for one in located for sid in one.resources)
+    overlapping = [one for one in located if any(counts[sid] > 1 for sid in one.resources)]
+    for one in overlapping:
+        for other in overlapping:
             if one is not other and (common := one.resources & other.resources):
                 yield one.name, f"node affinity rule '{other.name}' already contains {_list(common)}"
 

@@ -25,6 +25,7 @@ from ...core.kinds import BOOL, INT, SET, STR, Kind, split_list
 from ...core.resource import Field, Item, Reference, Resource, Variant
 from ...core.wait import Deadline
 from ...view.cluster import ClusterView
+from ...view.ha import find_pinned_guest
 from .. import recovery_holds, versions
 from ..cluster import Guest, Node
 from ..jobs import ReplicationJob
@@ -233,7 +234,11 @@ class HaResource(Resource):
             if resource.get("state") in ("disabled", "ignored"):
                 continue
             allowed = failover.allowed_nodes(state.nodes(), resource, state.items(HaRule), state.items(HaGroup))
-            for finding in failover.of_ha_guest(state, sid, allowed, state.items(ReplicationJob)):
+            if state.pins_guests and not failover.has_located_rule(sid, state.items(HaRule)):
+                allowed = set()
+            has_pin = sid in map(find_pinned_guest, [*state.items(HaRule), resource.get("group", "")])
+            jobs = state.items(ReplicationJob)
+            for finding in failover.of_ha_guest(state, sid, allowed, jobs, is_pinned_by_user=not has_pin):
                 yield finding.inside(place)
 
     def explain(self, item: Item, reason: str) -> str | None:

@@ -26,12 +26,16 @@ Options = dict[str, Any]
 
 
 def options(
-    given: Mapping[str, Any], *, rules: Collection[str] | None, leaving: Collection[str] = ()
+    given: Mapping[str, Any],
+    *,
+    rules: Collection[str] | None,
+    leaving: Collection[str] = (),
+    pins: Sequence[Mapping[str, Any]] = (),
 ) -> dict[str, Options]:
     """The options of the HA modules for C(guests), C(placement) and C(state), of which a missing list is not managed.
 
     C(rules): names of the existing rules, None where there are groups instead. C(leaving): the guests in absent groups.
-    Raises C(Refused).
+    C(pins): further entries, which do not make C(placement) a managed list. Raises C(Refused).
     """
     guests, places, state = given.get("guests"), given.get("placement"), given.get("state") or "merged"
     if not guests and not places and (state != "overridden" or (guests is None and places is None)):
@@ -42,11 +46,19 @@ def options(
     places = None if places is None or only_removes else staying
     refuse([Finding("pve_ha_placement", "an absent entry requires its name") for one in removed if not one.get("name")])
     refuse(findings(places, managed, with_rules=rules is not None))
+    pinned, unpinned = _by_presence(pins)
+    removed += unpinned
     if rules is None:
         found = by_groups(places, [{"group": None, **one} if one["sid"] in leaving else one for one in managed])
+        found["ha_group"]["config"] += [_group(one, managed) for one in pinned]
+        homes = {one["guests"][0]: one["name"] for one in pinned}
+        for resource in found["ha_resource"]["config"]:
+            if resource["sid"] in homes:
+                resource["group"] = homes[resource["sid"]]
         found["ha_group"]["config"] += [{"group": one["name"], "state": "absent"} for one in removed]
     else:
         found = by_rules(places, managed, rules)
+        found["ha_rule"]["config"] += [{**_rule(one, _name_of_rule(one, rules)), "disable": False} for one in pinned]
         found["ha_rule"]["config"] += [{"rule": _name_of_rule(one, rules), "state": "absent"} for one in removed]
     found["ha_resource"]["config"] += released
     for name, one in found.items():

@@ -18,7 +18,7 @@ from ...core.resource import Item, Resource
 from ...guests.guest import VM
 from ...guests.needs import Needs
 from ...view.cluster import ClusterView
-from ...view.fit import Obstacle, list_obstacles
+from ...view.fit import CHECKS, Obstacle, list_obstacles
 from ...view.replication import Job
 from ..planned import read_planned
 
@@ -26,6 +26,7 @@ from ..planned import read_planned
 _PATIENCE = 5.0
 # HA respects some of these by itself, and failover.py judges the others by the state that the run leaves
 _NOT_FOR_FAILOVER = ("maintenance", "HA rule", "newer data", "storage", "path")
+_NETWORK_AND_DEVICES = ("bridge", "VLAN", "mapping")
 _Answer = TypeVar("_Answer")
 
 
@@ -37,7 +38,12 @@ class KnownGuest(NamedTuple):
 
 
 class State(Protocol):
-    """A check says nothing about what the state does not know."""
+    """A check says nothing about what the state does not know.
+
+    C(pins_guests): a guest without a rule for its nodes is going to get one (ha/pins.py).
+    """
+
+    pins_guests: bool
 
     def items(self, resource: type[Resource]) -> Mapping[str, Item]:
         pass
@@ -62,6 +68,8 @@ class State(Protocol):
 
 
 class LiveState:
+    pins_guests = False
+
     def __init__(self, api: Api, forecast: Any, items: Callable[[type[Resource]], Mapping[str, Item]]) -> None:
         self._api, self._forecast, self.items = api, forecast, items
         self._view = ClusterView(api, planned=read_planned(api))
@@ -96,6 +104,17 @@ class LiveState:
         if any(nic.bridge not in self._forecast.interfaces.get(node, ()) for nic in needs.nics):
             self._ask_node(node, partial(self._view.read_bridges, node))
         return self._ask_node(node, ask) or []
+
+    def find_lacks(self, needs: Needs, node: str) -> list[Obstacle] | None:
+        """Return the bridges, VLANs and mappings that the guest's node has, and this one lacks. None if that is unknown."""
+        if not (needs.nics or needs.devices):
+            return []
+        ask = partial(list_obstacles, self._view, needs, node, CHECKS.keys() - _NETWORK_AND_DEVICES)
+        obstacles = ask() if node in self._forecast.joining else self._ask_node(node, ask)
+        if obstacles is None or not all(obstacle.is_known for obstacle in obstacles):
+            self._silent.add(node)
+            return None
+        return [obstacle for obstacle in obstacles if obstacle.is_certain]
 
     def lagging_jobs(self, vmid: str) -> list[Job]:
         guest, found = self._view.guests.get(vmid), []

@@ -24,6 +24,7 @@ class Volume:
     slot: str
     storage: str
     replicable: bool
+    is_image: bool = False
 
 
 @dataclass(frozen=True)
@@ -55,7 +56,7 @@ class Equipment:
             disk = self.guest.disks[slot]
             if disk.needed_storage and not (disk.is_cloud_init or CLOUD_INIT_VOLUME.search(disk.location)):
                 is_image = disk.is_cd_drive or ":iso/" in disk.location
-                yield Volume(slot, disk.needed_storage, disk.replicate and not is_image)
+                yield Volume(slot, disk.needed_storage, disk.replicate and not is_image, is_image)
 
     def list_slots_of_the_node(self) -> Iterator[str]:
         """Yield the slots with a path or a device that only one node is known to have."""

@@ -10,6 +10,7 @@ The HA manager chooses a node by its rules and by load. It looks neither at stor
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
 
 from ...core.findings import Finding, listed
 from ...core.resource import Item
@@ -18,7 +19,7 @@ from ...guests.guest import CONTAINER, VM
 from ...guests.needs import Needs
 from ...view.replication import guest_of
 from ..storage import Storage
-from .cluster_state import State
+from .cluster_state import LiveState, State
 from .equipment import Equipment, Volume
 
 _RESTRICT = "or restrict the guest to the other nodes (how: pin)"
@@ -35,6 +36,11 @@ def allowed_nodes(nodes: set[str], resource: Item, rules: Mapping[str, Item], gr
         if rule.get("strict") and partners.intersection(rule.get("resources", ())):
             return nodes - _names(rule) if rule.get("affinity") == "negative" else _names(rule)
     return nodes
+
+
+def has_located_rule(sid: str, rules: Mapping[str, Item]) -> bool:
+    partners = _kept_together(sid, list(rules.values()))
+    return any(rule.get("nodes") and partners.intersection(rule["resources"]) for rule in rules.values())
 
 
 def _kept_together(sid: str, rules: list[Item]) -> set[str]:
@@ -78,17 +84,70 @@ def _by_storage(place: str, problem: str, volumes: list[Volume], hint: str) -> I
         yield Finding(place, f"{problem} {own}", hint, warning=True, general=f"{problem} the volumes on {storage}")
 
 
-def of_ha_guest(state: State, sid: str, allowed: set[str], jobs: Mapping[str, Item]) -> Iterator[Finding]:
+def _list_targets(jobs: Mapping[str, Item], vmid: str) -> set[str]:
+    return {job.get("target", "") for name, job in jobs.items() if guest_of(name) == vmid and not job.get("disable")}
+
+
+def _list_stranded(state: State, local: list[Volume], targets: set[str]) -> list[Volume]:
+    return [one for one in local if not (targets and one.replicable and _replicates(state, one))]
+
+
+@dataclass
+class Lacks:
+    """By node, why a guest would fail there. A migration brings its C(disks) along, but not the C(others).
+
+    C(unknown): the nodes that do not tell.
+    """
+
+    home: str
+    disks: dict[str, str] = field(default_factory=dict)
+    others: dict[str, str] = field(default_factory=dict)
+    unknown: set[str] = field(default_factory=set)
+
+    def select(self, allowed: set[str]) -> dict[str, str]:
+        """Return those that count if HA may choose these nodes. To a single one, it migrates the guest."""
+        lacks = self.others if len(allowed) == 1 else self.disks | self.others
+        return {node: lacks[node] for node in sorted(allowed & lacks.keys())}
+
+
+def find_lacks(state: LiveState, sid: str, jobs: Mapping[str, Item]) -> Lacks | None:
+    """Return None if the guest or its node is unknown. Another node may have the same ISO image or path."""
+    vmid = sid.partition(":")[2]
+    guest, homes = Equipment.find(state, vmid), state.homes(vmid)
+    if guest is None or len(homes) != 1:
+        return None
+    lacks, targets = Lacks(min(homes)), _list_targets(jobs, vmid)
+    local = [volume for volume in _local_volumes(state, guest) if not volume.is_image]
+    stranded = _list_stranded(state, local, targets)
+    storages = sorted({volume.storage for volume in guest.list_volumes()})
+    needs = guest.list_needs(vmid, VM if sid.startswith("vm:") else CONTAINER)
+    needs = replace(needs, guest=needs.guest.on(lacks.home))
+    for node in sorted(state.nodes() - homes):
+        if stranded:
+            lacks.disks[node] = f"{node} lacks {stranded[0].slot} on {stranded[0].storage}"
+        elif local and node not in targets:
+            lacks.disks[node] = f"{node} has no replica"
+        if missing := [storage for storage in storages if _lacking(state, storage, {node})]:
+            lacks.others[node] = f"storage {missing[0]} is not available on {node}"
+        elif (obstacles := state.find_lacks(needs, node)) is None:
+            lacks.unknown.add(node)
+        elif obstacles:
+            lacks.others[node] = obstacles[0].text
+    return lacks
+
+
+def of_ha_guest(
+    state: State, sid: str, allowed: set[str], jobs: Mapping[str, Item], *, is_pinned_by_user: bool
+) -> Iterator[Finding]:
     """Warn of what a guest lacks on one of the C(allowed) nodes. C(jobs): all replication jobs."""
     vmid = sid.partition(":")[2]
     guest = Equipment.find(state, vmid)
-    pinned_to_one = len(allowed) == 1 < len(state.nodes())
+    pinned_to_one = is_pinned_by_user and len(allowed) == 1 < len(state.nodes())
     if guest is None or pinned_to_one:
         return
-    targets = {job.get("target") for name, job in jobs.items() if guest_of(name) == vmid and not job.get("disable")}
+    targets = _list_targets(jobs, vmid)
     local = _local_volumes(state, guest)
-    stranded = [one for one in local if not (targets and one.replicable and _replicates(state, one))]
-    if stranded:
+    if stranded := _list_stranded(state, local, targets):
         problem = "HA cannot recover the guest on another node, which lacks"
         yield from _by_storage("", problem, stranded, "Use a shared storage, or ZFS with a replication job")
     elif local and (bare := allowed - targets - state.homes(vmid)):

@@ -48,6 +48,10 @@ class Forecast:
         self.joining: dict[str, int] = {}
         # Each applies the changes of one module to a Firewall. In check mode, the API does not show them.
         self.firewall: list[Callable[[Any], Any]] = []
+        # By VMID, the firewalls of the batch that are not written yet, for a guest that it creates (firewall/guest_run.py)
+        self.new_firewalls: dict[str, Any] = {}
+        # By the ID of a listed image, a function that returns why the file on a node is not that image
+        self.images: dict[str, Callable[[str], str | None]] = {}
         self._due: dict[Check, tuple[Api, dict[str, str]]] = {}
 
     def record(self, resource: Resource, api: Api, wanted: Sequence[Wanted], items: dict[str, Item]) -> None:

@@ -100,6 +100,10 @@ class AppliedSecrets:
     def _data(self) -> dict[str, Any]:
         return {"salt": os.urandom(16).hex(), "applied": {}, **self._record.read(self._resource.module)}
 
+    def has(self, secret: Field, present: Present) -> bool:
+        """Return whether a value was recorded."""
+        return self._name(secret, present) in self._data["applied"]
+
     def is_set(self, secret: Field, present: Present) -> bool:
         return self._record.available and self._read(secret, present) is not None
 
@@ -114,7 +118,7 @@ class AppliedSecrets:
         if recorded == self._digest(place, text, stored):
             return False
         if place.hashed and stored and _has_hash(text, stored):
-            self._remember(secret, value, present)
+            self.remember(secret, value, present)
             return False
         if place.precious and stored is None:
             # the marker of the API is all that a controller has
@@ -122,7 +126,7 @@ class AppliedSecrets:
         may_have_one = bool(stored or self._api.host)
         if place.personal and recorded is None and may_have_one:
             # nobody knows which side is newer
-            self._remember(secret, value, present)
+            self.remember(secret, value, present)
             self._unproven[present.key] = None
             return False
         return True
@@ -143,7 +147,7 @@ class AppliedSecrets:
         covered = "" if place.personal else stored or ""
         return hashlib.sha256(_stretch(text, self._data["salt"]) + covered.encode(errors="replace")).hexdigest()[:32]
 
-    def _remember(self, secret: Field, value: Any, present: Present) -> None:
+    def remember(self, secret: Field, value: Any, present: Present) -> None:
         place: Place = secret.stored
         text, stored = place.encode(value), self._read(secret, present)
         if stored is None or stored.strip() != text.strip():
@@ -157,7 +161,7 @@ class AppliedSecrets:
                 self._forget(change.key)
             for secret in map(self._resource.field, change.to_set):
                 if secret.stored and change.key in after:
-                    self._remember(secret, change.to_set[secret.name], after[change.key])
+                    self.remember(secret, change.to_set[secret.name], after[change.key])
 
     def _forget(self, identity: str) -> None:
         applied = self._data["applied"]

@@ -13,6 +13,8 @@ from typing import Any, NamedTuple
 USERS = ("user", "pbs_user")
 RULE_LISTS = ("firewall_rule", "firewall_node_rule")
 GUEST_FIREWALL = "guest_firewall"
+# The parts for what the collection adds by itself: a rule for a feature, and a guest's address and VRRP peer
+FEATURE, ADDRESS, PEER = "added for a feature", "address ", "VRRP with "
 # Each is also the name of its module
 GRANTING = (*USERS, "token", "pbs_token", "acl", "pbs_acl", *RULE_LISTS, GUEST_FIREWALL)
 
@@ -35,6 +37,10 @@ class Grant(NamedTuple):
 
     def __str__(self) -> str:
         return f"{self.handle}: {self.part}" if self.part else self.handle
+
+    @property
+    def is_derived(self) -> bool:
+        return self.kind not in USERS and self.part.startswith((FEATURE, ADDRESS, PEER))
 
     @property
     def handle(self) -> str:

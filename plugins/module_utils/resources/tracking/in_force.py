@@ -9,11 +9,22 @@ from __future__ import annotations
 import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import cast
+from typing import Protocol, cast, runtime_checkable
 
 from ...core.changes import Present, Wanted
 from ...core.resource import Item, OrderedList, Resource
-from .grants import GUEST_FIREWALL, RULE_LISTS, USERS, Grant
+from .grants import FEATURE, GUEST_FIREWALL, RULE_LISTS, USERS, Grant
+
+
+@runtime_checkable
+class Deriving(Protocol):
+    """A resource that adds rules or addresses of its own to its lists."""
+
+    def list_derived(self, identity: str, values: Item) -> Iterator[tuple[Grant, Item]]:
+        """Yield those that an item has, each with its entry for C(withdrawn)."""
+
+    def is_needed(self, identity: str, entry: Item) -> bool:
+        """Return whether the cluster still depends on one. The resource has been read before."""
 
 
 def list_grants(resource: Resource, identity: str, values: Item) -> Iterator[tuple[Grant, Item]]:
@@ -23,6 +34,8 @@ def list_grants(resource: Resource, identity: str, values: Item) -> Iterator[tup
         for rule in values.get("rules") or ():
             text, head = cast("OrderedList", resource).entry(rule)
             yield (Grant(kind, identity, text) if kind == GUEST_FIREWALL else Grant(kind, text)), head
+        if isinstance(resource, Deriving):
+            yield from resource.list_derived(identity, values)
         return
     head = resource.identifying(resource.head(identity, None))
     if values.get("enable", True) or kind not in USERS:
@@ -43,15 +56,18 @@ def find_in_force(resource: Resource, present: Mapping[str, Present]) -> dict[Gr
 def describe_removal(resource: Resource, grants: Mapping[Grant, Item]) -> str:
     """Return the lines that remove these grants, and the one that hands them over."""
     handles = json.dumps(sorted({grant.handle for grant in grants}), ensure_ascii=False)
-    items = [{**head, "state": "absent"} for grant, head in sorted(grants.items()) if not grant.part]
+    items = [{**head, "state": "absent"} for grant, head in sorted(grants.items()) if grant.part in ("", FEATURE)]
     lines = []
     if items:
         lines.append(f"To remove that, add to {resource.variable}:")
         lines += [f"  - {json.dumps(item, ensure_ascii=False)}" for item in items]
-    if any(grant.part for grant in grants):
-        option = "rules" if resource.module == GUEST_FIREWALL else "groups"
+    for grant, head in sorted(grants.items()):
+        if resource.module == GUEST_FIREWALL and "type" in head:
+            rule = json.dumps({**head, "state": "absent"}, ensure_ascii=False)
+            lines.append(f"To remove that, add to the rules of guest {grant.identity}: {rule}")
+    if resource.module in USERS and any(grant.part for grant in grants):
         lines.append(
-            f"To remove that, list the {option} that stay, and run once with {resource.state_variable}: replaced"
+            f"To remove that, list the groups that stay, and run once with {resource.state_variable}: replaced"
         )
     return "\n".join([*lines, f"To keep it, set pve_untracked: {handles}"])
 

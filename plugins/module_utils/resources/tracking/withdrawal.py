@@ -12,13 +12,14 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import cast
 
 from ...core.changes import Present, Wanted
 from ...core.findings import Finding
 from ...core.grouping import some
 from ...core.resource import Item, Resource
 from .grants import GUEST_FIREWALL, RULE_LISTS, SSH_KEY, USERS, Grant, Holder, Inputs, pack, unpack
-from .in_force import describe_removal, end_grants, find_in_force
+from .in_force import Deriving, describe_removal, end_grants, find_in_force
 from .lineage import Lineage, describe_remedy
 from .record import Record, Shelf, label_grants
 from .request import Request
@@ -137,7 +138,9 @@ class Withdrawal:
         items = {item.key: item for item in wanted}
         grants = {}
         for grant, head in find_in_force(resource, present).items():
-            if grant in self._dropped and not self._is_accounted(grant, state, items):
+            if grant not in self._dropped or self._is_accounted(grant, state, items):
+                continue
+            if not (grant.is_derived and cast("Deriving", resource).is_needed(grant.identity, head)):
                 grants[grant] = head
         self._leave_to_others(grants)
         if not grants:

@@ -135,7 +135,7 @@ def without_effect(inventory: Inventory) -> Iterator[Finding]:
     firewall = _firewall(inventory, first)
     for host, node in zip(inventory, firewall.nodes, strict=True):
         place = host.place(NODE_OPTIONS).inside("nftables")
-        if backends.ignores_blacklist(firewall, node):
+        if backends.ignores_blacklist(firewall, node) and not first.get(features.ADD_RULES):
             hint = f"Put {{type: in, action: DROP, source: +blacklist}} first in {RULES_OF_CLUSTER}"
             yield place.finding("the IP set blacklist blocks nothing with nftables", hint, warning=True)
         for problem in backends.list_overruled_drops(firewall, node):

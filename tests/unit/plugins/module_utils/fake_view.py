@@ -26,7 +26,7 @@ def api_of(answers, version=(9, 2, 11)):
         raise ApiError(403, "GET", path, "Permission check failed", None)
 
     client = SimpleNamespace(node="pve1", version=version, runs_on=lambda _node: False)
-    return SimpleNamespace(get=get, client=client, host=None, user="root@pam")
+    return SimpleNamespace(get=get, client=client, host=None, user="root@pam", forecast=None)
 
 
 def view_of(answers, files=None, planned=None, **more):

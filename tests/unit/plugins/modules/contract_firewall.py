@@ -25,7 +25,7 @@ CASES = {
                     {"type": "in", "action": "ACCEPT", "macro": "SSH", "source": "guest/office"},
                 ],
             },
-            {"vmid": "120", "ipfilter": True, "ipsets": [{"name": "ipfilter-net1"}]},
+            {"vmid": "120", "enable": True, "ipfilter": True, "ipsets": [{"name": "ipfilter-net1"}]},
         ],
         changed={"vmid": "110", "policy_in": "ACCEPT", "rules": [{"type": "out", "action": "DROP", "dest": "ceph"}]},
         given=["enable"],

@@ -27,8 +27,8 @@ TEMPLATE = "nas:vztmpl/debian.tar.zst"
 class Rack(LossSite):
     """C(rows): what the lists say about a node. C(edits): by path, what changes an answer, or raises. C(asked): all paths."""
 
-    def __init__(self, base, monkeypatch):
-        super().__init__(base, monkeypatch)
+    def __init__(self, base, monkeypatch, release="9.2"):
+        super().__init__(base, monkeypatch, release)
         self.skip_waits(monkeypatch)
         self.edits, self.asked = {}, []
         self.rows = {node: {"maxmem": 64 * GIB, "mem": GIB} for node in self.nodes}

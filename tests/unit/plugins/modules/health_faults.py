@@ -20,6 +20,7 @@ HA = "/cluster/ha/status/current"
 BOND = "/proc/net/bonding/bond0"
 FAILED = {"verification": {"state": "failed"}}
 REALM = {"realm": "corp", "type": "ldap", "server1": "ldap.example.org"}
+OPEN, CLOSED = ({"type": "in", "action": action, "macro": "HTTP"} for action in ("ACCEPT", "DROP"))
 LEFTOVER = {"kind": "acl", "id": "/vms/100 eva@pve PVEAdmin", "former": True, "shared": False}
 FAILING = {"smart_status": {"passed": False}}
 GUEST = {"type": "service", "sid": "ct:100", "node": "pve1", "state": "started"}
@@ -302,6 +303,31 @@ FAULTS = {
     "ldap/corp": (
         "cross the network unencrypted",
         both(sets("realms", [REALM]), sets("demands", {"pve_access_realms": [REALM]})),
+    ),
+    "ha-placement/ct:100": (
+        "pve2 has no replica",
+        sets("settings", {"failovers": [{"sid": "ct:100", "reasons": ["pve2 has no replica"], "rule": ""}]}),
+    ),
+    "shadowed-rule/cluster": (
+        "has no effect behind the unlisted rule",
+        both(
+            sets("settings", {"shadowed_rules": [{"place": "cluster", "first": OPEN, "rule": CLOSED}]}),
+            sets("demands", {"pve_firewall_rules": [CLOSED]}),
+        ),
+    ),
+    "guest-firewall/100": (
+        "filters nothing, because it is disabled",
+        both(
+            sets("settings", {"guest_firewalls": {"100": {"is_enabled": False}}}),
+            sets("demands", {"pve_guest_firewalls": [{"vmid": 100, "rules": [CLOSED]}]}),
+        ),
+    ),
+    "replication-target/100-0": (
+        "leads to pve2, so pve3 has no replica",
+        both(
+            sets("settings", {"replicas": [["100-0", "pve2"]]}),
+            sets("demands", {"pve_datacenter_replication_jobs": [{"id": "100-0", "target": "pve3"}]}),
+        ),
     ),
     "memory": ("not have enough memory", sets("files", LARGE)),
 }

@@ -184,6 +184,7 @@ class Rack:
         self.off, self.no_ssh, self.api, self.ceph, self.checks, self.demands = set(), set(), {}, {}, {}, {}
         self.osds_down, self.osds_out, self.mons_down = set(), set(), set()
         self.cut_off, self.undeclared, self.realms = set(), [], []
+        self.settings = {"failovers": [], "replicas": [], "shadowed_rules": [], "guest_firewalls": {}}
         self.guests, self.storages = [], [{"storage": "tank", "type": "zfspool", "content": "images,rootdir"}]
         self.backup = {"volid": "nas:backup/ct/100", "vmid": 100, "ctime": int(self.now) - 3600, "size": 1}
         self.nas = {"status": "available", "maxdisk": 100, "disk": 10}
@@ -309,6 +310,7 @@ class Rack:
                 hosts[name]["__pve_verify_host"] = {"facts": facts(number)}
         self.current = self.pve1
         hosts["pve1"]["__pve_verify_used"] = usage_info.usage(Client.local(reads=True), Journal(self.pve1).read())
+        hosts["pve1"]["__pve_verify_used"]["settings"] = self.settings
         self.current = self.pbs1
         health = pbs_info.read_health(Client.local(BACKUP_SERVER, reads=True), self.pbs1)
         hosts["pve1"]["__pve_verify_servers_health"] = {"results": [{"item": "pbs1", "health": health}]}

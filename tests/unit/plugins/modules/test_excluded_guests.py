@@ -272,6 +272,7 @@ def test_objects_of_excluded_guests_are_not_undeclared(team):
 
 def test_the_inventory_may_add_a_firewall_to_an_excluded_guest(team, tmp_path):
     variables = {**BY_TAG, "pve_guest_firewalls": [{"vmid": 200, "enable": True}], "pve_guest_state": "overridden"}
+    variables["pve_firewall_options"] = {"enable": False}
     inventory = tmp_path / "hosts.yml"
     inventory.write_text(
         yaml.safe_dump({"pve": {"hosts": {"pve1": {"ansible_host": "192.0.2.11"}}, "vars": variables}})

@@ -61,7 +61,9 @@ def test_firewall_is_enabled_after_its_rules(site):
         ("PUT", "options", {"enable": "1"}),
     ]
     assert site.predicted["diff"] == site.result["diff"]
-    assert "no interface of VM 201 web uses the firewall" in site.result["warnings"][0]
+    assert "firewall=1" in site.read("nodes/pve1/qemu-server/201.conf")
+    (warning,) = site.result["warnings"]
+    assert "filters nothing, because the firewall of the cluster is disabled" in warning
 
 
 EDITS = [
@@ -162,10 +164,11 @@ def test_new_pair_with_objects_of_the_same_run(site):
     config = entries(*pair, defaults=defaults, pairs=pairs)
     for one in config["container"]["config"]:
         one["node"] = "pve1"
+    config["guest_firewall"]["require_cluster_firewall"] = False
     site.converge({**config, "firewall_group": {"config": [{"group": "dns"}]}})
     on_one_node = ["container[112].apart_from: guest 111 is on the same node, pve1."]
     assert site.predicted["warnings"] == site.result["warnings"] == on_one_node
-    assert site.predicted["diff"][-1]["after"] == site.result["diff"][-1]["after"]
+    assert site.predicted["diff"][-1]["after"] in [diff["after"] for diff in site.result["diff"]]
     assert site.read("firewall/111.fw").partition("[IPSET")[2].split("\n") == [
         " ipfilter-net0]",
         *("", "192.0.2.51", "192.0.2.53", "", "[RULES]", ""),
@@ -239,11 +242,11 @@ def test_ip_filter_of_a_vm_gets_its_address(site):
 
 
 @pytest.mark.parametrize("more", [{}, {"networks": {"net1": {"firewall": False}}}])
-def test_interfaces_that_the_entry_does_not_describe_or_excludes_stay(site, more):
+def test_interface_that_the_entry_does_not_describe_is_filtered_unless_it_is_excluded(site, more):
     site.converge(entries({**ERP, **more, "firewall": {"enable": True}}))
-    assert "firewall=1" not in site.read("nodes/pve1/qemu-server/200.conf")
+    assert ("firewall=1" in site.read("nodes/pve1/qemu-server/200.conf")) == (not more)
     assert "net0" not in site.read("nodes/pve1/qemu-server/200.conf")
-    assert "no interface of VM 200 erp uses the firewall" in str(site.result["warnings"])
+    assert ("all interfaces of the guest have firewall: false" in str(site.result["warnings"])) == bool(more)
 
 
 def test_firewall_waits_for_its_guest_and_goes_with_it():

@@ -26,4 +26,4 @@ def test_stopped_only_replaces_the_default_of_proxmox(api, monkeypatch, mode, be
         api.write("ha/resources.cfg", f"vm: 110\n\tstate {before}\n")
     result = run(api, {"ha": {"guests": [{"sid": "vm:110"}], "stopped": ["vm:110"], "state": mode}}, monkeypatch)
     assert not result["failed"], result["msg"]
-    assert [sent["state"] for _method, _path, sent in api.writes] == written
+    assert [sent["state"] for _method, path, sent in api.writes if "/resources" in path] == written

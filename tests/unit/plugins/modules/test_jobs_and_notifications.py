@@ -173,9 +173,8 @@ def test_replication_that_is_still_being_removed() -> None:
 def test_a_target_is_fixed(api: StandIn) -> None:
     good(api, ReplicationJob, [{"id": "100-0", "type": "local", "target": "pve2"}])
     result = api.module(ReplicationJob, config=[{"id": "100-0", "target": "pve3"}])
-    (warning,) = result["warnings"]
-    assert "config[100-0].target: pve3 has no replica of guest 100: the job leads to pve2" in warning
-    assert api.writes == []
+    assert "config[100-0].target: pve3 has no replica of guest 100: the job leads to pve2" in result["msg"]
+    assert (result["failed"], api.writes) == (True, [])
 
 
 # Metric servers

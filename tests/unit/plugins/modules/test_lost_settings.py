@@ -63,6 +63,23 @@ def test_applied_without_a_warning(estate, entry, defaults, key, text):
         (CLOUD | {"boot": ["scsi0", "virtio2"]}, "boot: the VM has no device virtio2"),
         (INSTALLED | {"boot": ["scsi0"]}, "boot: leaves out the ISO image in ide0"),
         (CLOUD | {"disks": {"virtio0": "9G"}, "boot": ["virtio0"]}, "boot: leaves out scsi0, to which the image"),
+        (PLAIN | {"storage": "tank"}, "storage: has no effect, because a linked clone"),
+        (PLAIN | {"address": "192.0.2.8"}, "address: has no effect, because the VM has no cloud-init drive"),
+        (CLOUD | {"disks": {"scsi0": {"import-from": "local:import/two.qcow2"}}}, "image: has no effect"),
+        (CLOUD | {"disk": "9G", "disks": {"scsi0": "8G"}}, "disk: has no effect"),
+        (CLOUD | {"address": "dhcp", "gateway": "192.0.2.1"}, "gateway: has no effect"),
+        (CLOUD | {"vlan": 5, "networks": {"net0": {"bridge": "vmbr1"}}}, "vlan: has no effect"),
+        (BOX | {"preset": "docker", "features": {"fuse": True}}, "preset: does not set nesting, keyctl"),
+    ],
+)
+def test_reported_once(estate, entry, warning):
+    (said,) = estate.converge(entry).splitlines()
+    assert warning in said
+
+
+@pytest.mark.parametrize(
+    ("entry", "error"),
+    [
         (
             PLAIN | {"disks": {"virtio0": {"storage": "tank"}}},
             "virtio0.storage: has no effect, because the volume stays",
@@ -70,22 +87,20 @@ def test_applied_without_a_warning(estate, entry, defaults, key, text):
         (PLAIN | {"full": True, "disks": {"virtio0": {"storage": "local"}}}, "the volume stays on local-lvm"),
         (PLAIN | {"full": True, "disks": {"virtio0": {"format": "qcow2"}}}, "format: has no effect"),
         (CLOUD | {"ostype": "win11", "nameserver": "192.0.2.53"}, "nameserver: has no effect"),
-        (PLAIN | {"storage": "tank"}, "storage: has no effect, because a linked clone"),
-        (PLAIN | {"address": "192.0.2.8"}, "address: has no effect, because the VM has no cloud-init drive"),
         (CLOUD | {"cicustom": f"user={SNIPPET}", "ssh_keys": [KEY]}, "ssh_keys: has no effect, because the snippet"),
         (CLOUD | {"cicustom": f"network={SNIPPET}", "address": "192.0.2.8"}, "replaces the network data"),
         (CLOUD | {"ipconfig": {"ipconfig1": {"ip": "dhcp"}}}, "the VM has no interface net1"),
-        (CLOUD | {"disks": {"scsi0": {"import-from": "local:import/two.qcow2"}}}, "image: has no effect"),
-        (CLOUD | {"disk": "9G", "disks": {"scsi0": "8G"}}, "disk: has no effect"),
-        (CLOUD | {"address": "dhcp", "gateway": "192.0.2.1"}, "gateway: has no effect"),
-        (CLOUD | {"vlan": 5, "networks": {"net0": {"bridge": "vmbr1"}}}, "vlan: has no effect"),
-        (BOX | {"preset": "docker", "features": {"fuse": True}}, "preset: does not set nesting, keyctl"),
-        (BOX_CLONE | {"ssh_keys": [KEY]}, "ssh_keys: has no effect, because a clone keeps the login"),
+        (CLONE | {"cipassword": "$2b$12$abcdefghijklmnopqrstuv"}, "does not know this kind of hash"),
     ],
 )
-def test_reported_once(estate, entry, warning):
-    (said,) = estate.converge(entry).splitlines()
-    assert warning in said
+def test_key_of_a_new_guest_without_effect_is_refused(estate, entry, error):
+    assert error in estate.refuses(entry)
+
+
+def test_key_without_effect_does_not_stop_an_existing_guest_or_as_a_default(estate):
+    entry = CLOUD | {"cicustom": f"user={SNIPPET}"}
+    assert "the value in pve_guest_defaults has no effect" in estate.converge(entry, defaults={"ssh_keys": [KEY]})
+    assert "ssh_keys: has no effect" in estate.converge(entry | {"ssh_keys": [KEY], "cores": 3})
 
 
 @pytest.mark.parametrize(
@@ -188,12 +203,6 @@ def test_existing_firmware_volumes_keep_their_content(estate):
     assert "pre_enrolled_keys: has no effect" in estate.converge(VM | {"efidisk": {"pre_enrolled_keys": True}})
 
 
-def test_password_of_an_existing_container_is_reported_if_it_is_to_be_set(estate):
-    entry = BOX | {"password": "s3cr3t"}
-    assert estate.converge(entry | {"update_password": "always"}) == estate.play(entry).said == ""
-    assert "password: has no effect" in estate.play(entry | {"update_password": "always"}).said
-
-
 def test_address_for_the_login_is_only_reported_for_a_new_vm(estate):
     entry = INSTALLED | {"address": "192.0.2.8", "packages": ["vim"]}
     assert "address: has no effect" in estate.converge(entry)
@@ -243,3 +252,23 @@ def test_each_missing_vmid_gets_a_proposal(estate):
     first, second = estate.refuses({"name": "a", "kind": "vm"}, *listed, VM | {"vmid": None}).splitlines()
     assert "pve_guests[a].vmid: required. Add vmid: 122" in first
     assert "Add vmid: 123" in second
+
+
+RUNNING = BOX | {"address": "192.0.2.8", "running": True}
+OLD = RUNNING | {"name": "old", "vmid": 101}
+
+
+def test_guest_does_not_start_with_the_address_of_a_running_one(estate):
+    estate.converge(OLD)
+    assert "address: 192.0.2.8 is also the address of guest 101 (old), and both would run" in estate.refuses(RUNNING)
+    assert "both would run" in estate.refuses(CLOUD | {"address": "192.0.2.8", "running": True})
+    assert "is also the address" in estate.converge(RUNNING | {"running": False})
+    assert "both would run" in estate.refuses(RUNNING)
+    estate.converge(OLD | {"running": False})
+    assert "is also the address" in estate.converge(RUNNING)
+
+
+def test_running_guest_does_not_get_the_address_of_another(estate):
+    estate.converge(OLD, RUNNING | {"address": "192.0.2.9"})
+    assert "both would run" in estate.refuses(RUNNING)
+    assert estate.converge(OLD | {"address": "192.0.2.9"}, RUNNING) == ""

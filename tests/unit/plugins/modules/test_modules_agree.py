@@ -11,6 +11,7 @@ import json
 from dataclasses import dataclass, field
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
@@ -36,10 +37,11 @@ path        -     -          -      pve3!  no       no      no     -        -   
 storage     pve2  -          no     pve3!  no       pve2    pve2   pve2     no          pve2     pve2
 space       -     -          -      -      pve1!    pve2    -      pve2     pve1!       pve2     -
 bridge      pve2  pve2       pve1!  pve3!  no       pve2    pve2   pve2     pve1!       pve2     pve2
-VLAN        pve2  pve2       pve1!  pve3!  pve1!    pve2    pve2   pve2     pve1!       pve2     pve2
+VLAN        pve2  pve2       pve1!  pve3!  no       pve2    pve2   pve2     pve1!       pve2     pve2
 mapping     pve2  -          pve1!  pve3!  no       pve2    -      pve2     pve1!       pve2     pve2
 snippet     pve2  -          pve1!  pve3!  no       pve2    pve2   pve2     pve1!       pve2     pve2
-CPU         -     -          -      pve3!  pve1!    pve2    pve2   -        -           pve1     -
+taken_VLAN  pve2  -          -      pve3!  no       pve2    pve2   -        -           pve2     -
+CPU         -     -          -      pve3!  no       pve2    pve2   -        -           pve1     -
 memory      pve2  -          pve1!  pve3!  pve1!    pve2    pve2   pve2     pve1!       pve2     pve2
 made_up     pve2  -          -      pve3!  no       -       pve2   -        -           pve2     -
 """
@@ -139,6 +141,13 @@ def vlan(rack):
         rack.put(node, "etc/network/interfaces", f"{text}\tbridge-vids {30 if node == 'pve1' else 40}\n")
     rack.add_vm(101, "web", "nas", net0="virtio,bridge=vmbr0,tag=40")
     return Situation("on pve1 does not carry VLAN 40", {"networks": {"net0": {"bridge": "vmbr0", "tag": 40}}})
+
+
+def taken_vlan(rack):
+    situation = vlan(rack)
+    text = (rack.base / "pve2/etc/network/interfaces").read_text()
+    rack.put("pve1", "etc/network/interfaces", f"{text}\nauto eno1.40\niface eno1.40 inet manual\n")
+    return Situation("because eno1.40 takes them", situation.item)
 
 
 def mapping(rack):
@@ -285,16 +294,45 @@ def test_recovery_prefers_the_node_with_the_cloud_init_snippet(rack):
     assert (rack.node_of(101), rack.runs(101)) == ("pve2", True)
 
 
-@pytest.mark.parametrize(("situation", "is_refused"), [(bridge, True), (vlan, False), (cpu, False)])
-def test_drain_foresees_the_second_choice_of_ha(rack, situation, is_refused):
+@pytest.mark.parametrize("situation", [bridge, vlan, cpu])
+def test_drain_foresees_the_second_choice_of_ha(rack, situation):
     words = situation(rack).words
     rack.write("ha/resources.cfg", "vm: 101\n")
     rack.write("ha/rules.cfg", "node-affinity: near\n\tresources vm:101\n\tnodes pve3:2,pve1:1\n")
     rack.start_ha()
     rack.rounds(3)
     result = rack.drain(check=True)
-    assert result["failed"] is is_refused
-    assert words in (result["msg"] if is_refused else " ".join(result["warnings"]))
+    assert result["failed"] and words in result["msg"]
+
+
+@pytest.mark.parametrize("situation", [vlan, taken_vlan, cpu])
+def test_drain_refuses_or_interrupts_if_the_only_node_would_harm_the_guest(rack, situation):
+    words = situation(rack).words
+    rack.rows["pve2"] = {"maxmem": GIB, "mem": GIB}
+    rack.rows["pve1"]["mem"] = 0
+    result = rack.drain()
+    assert (result["failed"], rack.writes) == (True, []) and words in result["msg"]
+    assert not rack.drain(guests={"*": "interrupt"})["failed"]
+    assert (rack.node_of(101), rack.runs(101)) == ("pve3", False)
+
+
+def test_guest_moves_if_it_loses_no_vlan(rack):
+    vlan(rack)
+    rack.switch(101, is_on=False)
+    assert not rack.migrate(guests=[101], node="pve1", check=True)["failed"]
+    rack.switch(101, is_on=True)
+    rack.put("pve3", "etc/network/interfaces", (rack.base / "pve1/etc/network/interfaces").read_text())
+    assert not rack.migrate(guests=[101], node="pve1")["failed"]
+
+
+def test_running_guest_does_not_move_to_a_node_that_does_not_tell(rack):
+    def fail(_answer):
+        raise ApiError(500, "GET", "/nodes/pve1/network", "got timeout")
+
+    nothing(rack)
+    rack.edits["/nodes/pve1/network"] = fail
+    result = rack.migrate(guests=[101], node="pve1")
+    assert result["failed"] and "pve1 does not tell whether it has the guest's bridge" in result["msg"]
 
 
 def test_end_of_a_maintenance_names_what_the_node_lacks_for_a_guest_of_ha(rack):
@@ -356,4 +394,4 @@ def test_plan_counts_a_node_that_the_run_adds(rack, monkeypatch, declared, node)
     steps = [{"step": "any", "modules": one} for one in (new, {"ha": {"guests": [{"sid": "vm:200"}]}})]
     result = rack.run(start, steps=steps, host="pve1", nodes=nodes, joining=["pve4"])
     assert result["planned"][0]["summary"] == f"on {node}"
-    assert ("pve4 lacks the bridge vmbr0" in " ".join(result["warnings"])) is (node != "pve4"), result
+    assert ("auto-pin-vm-200" in result["planned"][-1]["change"]) is (node != "pve4"), result

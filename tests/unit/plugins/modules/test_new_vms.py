@@ -148,9 +148,11 @@ def test_template_with_a_password_and_options_for_the_creation(node, password):
     ("change", "warning"),
     [({"machine": "q35"}, "no driver"), ({"cipassword": "$y$j9T$salt$digest"}, "Use a SHA-512 hash")],
 )
-def test_clone_and_existing_vm_get_warnings_too(node, item, change, warning):
+def test_clone_and_existing_vm_are_checked_too(node, item, change, warning):
     node.write("nodes/pve1/qemu-server/800.conf", "ide2: tank:vm-800-cloudinit,media=cdrom\n")
-    assert warning in str(node.module(VirtualMachine, config=[item | change], check=True)["warnings"])
+    result = node.module(VirtualMachine, config=[item | change], check=True)
+    assert result["failed"] is ("cipassword" in change)
+    assert warning in (result["msg"] if result["failed"] else str(result["warnings"]))
 
 
 def test_img_among_the_iso_images_is_refused_with_the_cure(node):

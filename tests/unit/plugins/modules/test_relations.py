@@ -109,7 +109,9 @@ def test_the_plan_sees_new_guests_jobs_and_rules(api, monkeypatch):
     guests = {"guests": [{"sid": "vm:150"}]}
     pinned = {"placement": [{"name": "pair", "how": "pin", "guests": ["vm:150"], "nodes": ["pve1:2", "pve2"]}]}
     assert_warns(plan(api, monkeypatch, new, {"ha": guests}), "lacks scsi0 on tank")
-    assert_warns(plan(api, monkeypatch, new | job, {"ha": guests}), "on pve3, where it has no replica")
+    result = plan(api, monkeypatch, new | job, {"ha": guests})
+    assert_warns(result, "")
+    assert "auto-pin-vm-150" in result["planned"][-1]["change"]
     assert_warns(plan(api, monkeypatch, new | job, {"ha": guests | pinned}), "")
 
 

@@ -7,6 +7,8 @@
 import json
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.model import Problem
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
 from ansible_collections.baremetal.proxmox.tests.unit.validate_in_process import judge
 
@@ -21,8 +23,6 @@ from .test_absent_items import GUEST, run_with
         (False, "stopped", (False, "stopped")),
         (False, "ignored", (False, "ignored")),
         (True, None, (True, None)),
-        (False, "started", (None, "started")),
-        (True, "disabled", (None, "disabled")),
     ],
 )
 def test_steps_ask_for_the_same(variable, running, state, asked):
@@ -33,6 +33,23 @@ def test_steps_ask_for_the_same(variable, running, state, asked):
     (item,), lists = guests.arguments["config"]["vm"]["config"], ha.arguments["config"]["ha"]
     default = "stopped" if "vm:100" in lists.get("stopped", ()) else None
     assert (item.get("running"), default or lists["guests"][0].get("state")) == asked
+
+
+@pytest.mark.parametrize("variable", ["pve_guests", "pve_guest_vms"])
+@pytest.mark.parametrize(("running", "state"), [(False, "started"), (True, "disabled")])
+@pytest.mark.parametrize("step", ["resources.cluster", "ha.resources"])
+def test_contradiction_is_refused(variable, running, state, step):
+    guest = {**(GUEST if variable == "pve_guests" else {"vmid": 100}), "running": running}
+    run = run_with(**{variable: [guest]}, pve_ha_guests=[{"sid": "vm:100", "state": state}])
+    (problem,) = (one for one in STEPS[step].work(run.own) if isinstance(one, Problem))
+    assert f"pve_ha_guests[vm:100].state: {state} contradicts running" in str(problem)
+
+
+def test_state_overrides_a_default():
+    resources = [{"sid": "vm:100", "state": "stopped"}]
+    run = run_with(pve_guests=[GUEST], pve_guest_defaults={"running": True}, pve_ha_guests=resources)
+    (call,) = STEPS["resources.cluster"].work(run.own)
+    assert "running" not in call.arguments["config"]["vm"]["config"][0]
 
 
 @pytest.mark.parametrize(("power", "is_warned"), [({"running": True}, True), ({}, False), ({"running": False}, False)])

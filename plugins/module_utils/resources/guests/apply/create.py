@@ -23,13 +23,14 @@ from ..planning.defaults import NEW_VM
 from .clone import create_clone
 from .devices import format_new_devices
 from .formats import add_format, add_formats
-from .session import Form, Session, write_text
+from .session import Form, Session, prepare_first_start, write_text
 from .template import convert_to_template
 from .update import complete_guest
 
 
 def create_guest(session: Session, change: Change, form: Form) -> None:
     wanted = parse_options(change.goal.values)
+    session.new_vmids.add(change.key)
     if not wanted.node and (wanted.source or not wanted.clone):
         # somebody has removed the guest since its update was planned
         values = {**change.goal.values, "node": session.api.client.node}
@@ -46,6 +47,7 @@ def create_guest(session: Session, change: Change, form: Form) -> None:
         if not later:
             return
     complete_guest(session, change)
+    prepare_first_start(session.api, change.key)
 
 
 def _list_later_options(wanted: GuestOptions, form: Form) -> set[str]:
@@ -71,6 +73,7 @@ def _create_from_options(session: Session, change: Change, form: Form) -> None:
     api.post(
         f"/nodes/{guest.node}/{guest.kind.type}", vmid=guest.vmid, pool=form.get("pool"), **(settings | mark), **devices
     )
+    prepare_first_start(api, guest.vmid)
     if "running" in form and wanted.running:
         guest_after_start = power.start_stopped(api, guest)
         if mark:

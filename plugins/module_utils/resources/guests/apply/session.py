@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ....api.connection import Api
 from ....core.changes import Change, Present, Wanted
@@ -35,6 +35,7 @@ class Session:
     items: Mapping[str, Wanted]
     read_guest: Callable[[str], Present]
     warn: Callable[[Finding | Sentence | str], None]
+    new_vmids: set[str] = field(default_factory=set)
 
     @property
     def kind(self) -> GuestKind:
@@ -49,6 +50,12 @@ def get_present(change: Change) -> Present:
 
 def get_state(change: Change) -> GuestState:
     return GuestState.from_row(get_present(change).raw)
+
+
+def prepare_first_start(api: Api, vmid: str) -> None:
+    """Write the firewall of a new guest, if this run has one for it and has not done so yet."""
+    if api.forecast and (firewall := api.forecast.new_firewalls.pop(vmid, None)):
+        firewall.write()
 
 
 def write_text(api: Api, guest: Guest, setting: str, text: str | None) -> None:

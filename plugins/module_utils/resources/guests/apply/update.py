@@ -27,7 +27,7 @@ from .clone import deliver_clone
 from .devices import compare_devices
 from .formats import add_formats
 from .lxc_lines import write_lines
-from .session import Form, Session, get_present, get_state, write_text
+from .session import Form, Session, get_present, get_state, prepare_first_start, write_text
 from .template import convert_to_template
 
 # STORAGE:GIBIBYTES
@@ -88,6 +88,8 @@ def _apply_change(session: Session, change: Change, form: Form) -> None:
     _write_pool(api, plan)
     if "lxc" in plan.changed:
         write_lines(api, plan.guest, plan.before.lxc, plan.to_set.lxc)
+    if plan.is_unfinished or plan.vmid in session.new_vmids:
+        prepare_first_start(api, plan.vmid)
     guest = _apply_power_state(api, plan, is_outdated="lxc" in plan.changed)
     if plan.is_unfinished:
         write_text(api, guest, "description", get_text(form, "description"))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Fixed addresses that a guest is about to get, although another guest in the same network has them."""
+"""Fixed addresses that a guest is about to get or to start with, although another guest in the same network has them."""
 
 from __future__ import annotations
 
@@ -11,7 +11,8 @@ from dataclasses import dataclass
 
 from ....core.findings import Finding
 from ....guests.config import Section
-from ....guests.options import GuestOptions
+from ....guests.options import GuestOptions, parse_options
+from ....guests.values import get_switch
 from ....view.cluster import ClusterView
 from ..options.written import DEFAULTS, DESCRIPTIVE
 from ..planning.addresses import parse_fixed_address
@@ -27,26 +28,58 @@ class Address:
     vlan: str
 
 
+@dataclass(frozen=True)
+class Owner:
+    """C(is_active): whether it uses the address once the run is over. None: if it runs now."""
+
+    vmid: str
+    name: str
+    is_active: bool | None
+
+
 def check_addresses(plans: Sequence[GuestPlan], view: ClusterView, removed: Collection[str]) -> Iterator[Finding]:
-    """C(plans): those of all listed guests. The others are only read if an address is new."""
-    owners: dict[Address, str] = {}
-    gained = []
+    """C(plans): those of all listed guests. The others are only read if an address is new, or its guest starts."""
+    owners: dict[Address, list[Owner]] = {}
+    claims = []
     for plan in plans:
         old_addresses = _list_addresses(plan.before, is_unused=plan.is_new or bool(plan.before.template))
+        starts = bool(plan.after.running) and not (plan.existing and plan.existing.running)
         for address, path in _list_addresses(plan.after, is_unused=bool(plan.after.template)).items():
-            if address in old_addresses:
-                owners[address] = _label_guest(plan.vmid, plan.after.name)
+            owner = Owner(plan.vmid, plan.after.name, bool(plan.after.running) and _is_linked(plan.after, path))
+            if address in old_addresses and not starts:
+                owners.setdefault(address, []).append(owner)
             else:
-                gained.append((plan, address, path))
-    if not gained:
+                claims.append((plan, owner, address, path))
+    if not claims:
         return
-    owners |= _read_other_owners(view, {plan.vmid for plan in plans}.union(removed))
-    for plan, address, path in gained:
-        if address in owners:
-            key = (plan.written.find_key(path) or path).removeprefix(DEFAULTS).removeprefix(DESCRIPTIVE)
-            problem = f"{address.ip} is also the address of guest {owners[address]}"
-            yield plan.warn(key, problem, "Choose another address, or remove that guest")
-        owners.setdefault(address, _label_guest(plan.vmid, plan.after.name))
+    known = {plan.vmid for plan in plans}.union(removed, view.planned.removed_guests)
+    for address, owner in _read_other_owners(view, known):
+        owners.setdefault(address, []).append(owner)
+    for plan, claimant, address, path in claims:
+        if others := [owner for owner in owners.get(address, ()) if owner.vmid != plan.vmid]:
+            rivals = [owner for owner in others if claimant.is_active and _is_active(view, owner)]
+            yield _describe_conflict(plan, path, address, (rivals or others)[0], both_run=bool(rivals))
+        owners.setdefault(address, []).append(claimant)
+
+
+def _describe_conflict(plan: GuestPlan, path: str, address: Address, owner: Owner, *, both_run: bool) -> Finding:
+    key = (plan.written.find_key(path) or path).removeprefix(DEFAULTS).removeprefix(DESCRIPTIVE)
+    problem = f"{address.ip} is also the address of guest {_label_guest(owner.vmid, owner.name)}"
+    if both_run:
+        hint = "Choose another address, stop that guest, or set running: false"
+        return plan.refuse(key, f"{problem}, and both would run", hint)
+    return plan.warn(key, problem, "Choose another address, or remove that guest")
+
+
+def _is_active(view: ClusterView, owner: Owner) -> bool:
+    if owner.is_active is None:
+        return view.read_status(view.guests[owner.vmid]).is_running
+    return owner.is_active
+
+
+def _is_linked(guest: GuestOptions | Section, path: str) -> bool:
+    slot = path.split(".")[1].replace("ipconfig", "net")
+    return not get_switch(guest.nics[slot].keys, "link_down")
 
 
 def _label_guest(vmid: str, name: str) -> str:
@@ -69,13 +102,35 @@ def _list_addresses(guest: GuestOptions | Section, *, is_unused: bool) -> dict[A
     return paths
 
 
-def _read_other_owners(view: ClusterView, known: Collection[str]) -> dict[Address, str]:
-    owners = {}
+def _read_other_owners(view: ClusterView, known: Collection[str]) -> Iterator[tuple[Address, Owner]]:
+    items = _list_items_of_batch(view)
     for vmid in sorted(view.guests):
         guest = view.guests[vmid]
         if vmid in known or view.is_offline(guest.node):
             continue
         config = view.find_config(guest) or Section()
-        for address in _list_addresses(config, is_unused=config.is_template):
-            owners[address] = _label_guest(vmid, config.name)
-    return owners
+        item = items.get(vmid, GuestOptions())
+        is_stopped = item.running is False and "running" not in item.create_only
+        for address, path in _list_addresses(config, is_unused=config.is_template).items():
+            if not _gives_up(item, address, path):
+                may_be_active = _is_linked(config, path) and not is_stopped
+                yield address, Owner(vmid, config.name, None if may_be_active else False)
+
+
+def _list_items_of_batch(view: ClusterView) -> dict[str, GuestOptions]:
+    """Containers and VMs have a module each, so an address may pass from one kind to the other in one run."""
+    items: dict[str, GuestOptions] = {}
+    for part in view.api.forecast.parts if view.api.forecast else ():
+        if part.name in ("vm", "container"):
+            items |= {item.key: parse_options(item.values) for item in part.wanted}
+    return items
+
+
+def _gives_up(item: GuestOptions, address: Address, path: str) -> bool:
+    option, slot, key = path.split(".")
+    interface = (item.nics if option == "networks" else item.ipconfig).get(slot)
+    is_initial = any(f"{path}.".startswith(f"{initial}.") for initial in item.create_only)
+    if interface is None or is_initial or not interface.keys.get(key):
+        return False
+    fixed = parse_fixed_address(str(interface.keys[key]))
+    return fixed is None or str(fixed.ip) != address.ip

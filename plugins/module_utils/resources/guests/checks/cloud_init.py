@@ -30,7 +30,8 @@ def check_cloud_init(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
     if not plan.after.cloud_init_slots:
         hint = "Add one with disks: {scsi30: {media: cloudinit}}, or configure this inside the VM"
         for path in _list_paths(plan.wanted, _ALL):
-            yield from plan.warn_of_own_unused(path, "the VM has no cloud-init drive", hint)
+            # Proxmox stores it for a drive that is added later
+            yield from plan.warn_of_own_unused(path, "the VM has no cloud-init drive", hint, is_harmless=True)
         return
     yield from _check_second_drive(plan)
     yield from _check_snippets(plan)

@@ -18,7 +18,7 @@ def check_password_hash(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding
     """An update takes these hashes for passwords, and hashes them again."""
     if not plan.starts_empty and plan.to_set.cipassword.startswith(("$2b$", "$y$")):
         problem = "Proxmox does not know this kind of hash, and takes it for the password itself"
-        yield plan.warn(PASSWORD, problem, "Use a SHA-512 hash")
+        yield plan.refuse(PASSWORD, problem, "Use a SHA-512 hash")
 
 
 def check_stored_password(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:

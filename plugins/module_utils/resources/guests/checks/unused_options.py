@@ -22,7 +22,6 @@ from ..slots import number_of_bytes
 
 def check_unused_options(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
     yield from _check_way_of_creation(plan)
-    yield from _check_container_login(plan)
     yield from _check_memory(plan)
     yield from _check_storage_of_guest(plan)
     if plan.starts_empty:
@@ -39,7 +38,7 @@ def _check_way_of_creation(plan: GuestPlan) -> Iterator[Finding]:
     wanted = plan.wanted
     if not wanted.clone:
         if wanted.full and plan.is_new:
-            yield from plan.warn_of_own_unused("full", "the guest is not a clone")
+            yield from plan.warn_of_own_unused("full", "the guest is not a clone", is_harmless=True)
         return
     if wanted.source:
         yield from plan.warn_of_own_unused("clone", "the VM is imported from source")
@@ -47,19 +46,6 @@ def _check_way_of_creation(plan: GuestPlan) -> Iterator[Finding]:
         yield from plan.warn_of_own_unused("ostemplate", "the container is a clone")
     if plan.is_new and wanted.unprivileged not in (None, bool(plan.before.unprivileged)):
         yield plan.refuse("unprivileged", "differs from the source of the clone, and cannot be changed")
-
-
-def _check_container_login(plan: GuestPlan) -> Iterator[Finding]:
-    """Proxmox writes the login into the file system while it unpacks the image (PVE/API2/LXC.pm)."""
-    hint = "Set it inside the container"
-    if plan.is_new and plan.wanted.clone:
-        for option in ("password", "ssh_public_keys"):
-            # a source from the same inventory has got the defaults itself
-            is_inherited = plan.written.is_default(option) and plan.written.lists_source
-            if option in plan.wanted.stated and not is_inherited:
-                yield from plan.warn_of_unused(option, "a clone keeps the login of its source", hint)
-    if not plan.is_new and "password" in plan.wanted.stated and plan.rewrites_password:
-        yield from plan.warn_of_unused("password", "Proxmox only sets it when it creates a container", hint)
 
 
 def _check_memory(plan: GuestPlan) -> Iterator[Finding]:
@@ -97,9 +83,9 @@ def _check_storage_of_guest(plan: GuestPlan) -> Iterator[Finding]:
             yield from plan.warn_of_own_unused(path, "the existing volumes stay on their storages", hint)
         elif plan.wanted.clone and not plan.wanted.full:
             reason = "a linked clone stays on the storage of its template"
-            yield from plan.warn_of_unused(path, reason, "Set full: true")
+            yield from plan.warn_of_unused(path, reason, "Set full: true", is_harmless=True)
         else:
-            yield from plan.warn_of_own_unused(path, "every volume has a storage of its own")
+            yield from plan.warn_of_own_unused(path, "every volume has a storage of its own", is_harmless=True)
 
 
 def _select_main_disks(plan: GuestPlan, options: GuestOptions) -> Iterator[Disk]:

@@ -15,7 +15,7 @@ from ....core.options import Options
 from ....core.workers import ALL, Job
 from ...many_at_once import ManyAtOnce
 from ...run import ResourceModule
-from ..images import GuestImage
+from ..images import GuestImage, volume_id
 from .versions import ImageVersions
 
 
@@ -49,6 +49,8 @@ class ImageModule(ResourceModule):
             if item.absent:
                 continue
             copies = self.resource.copies.get(item.key, {})
+            if api.forecast:
+                api.forecast.images[volume_id(item.key)] = partial(versions.find_mismatch, item, copies)
             for finding in versions.findings(item, copies, may_read=not module.check_mode):
                 found.setdefault("outdated", []).append(str(finding))
                 module.warn(f"{finding}.")

@@ -4,7 +4,8 @@
 
 """Whether an image is the one that is listed. Proxmox tells no checksum of a file, so each download is recorded.
 
-A record holds while the file keeps its size and time. A file without one is read once, outside check mode.
+A record holds while the file keeps its size and time. A file without one is read once. Check mode only reads it
+for a guest that would be built from it.
 """
 
 from __future__ import annotations
@@ -73,6 +74,7 @@ class ImageVersions:
     def __init__(self, api: Api) -> None:
         self._api = api
         self.records = Records(api, "images")
+        self._measurements: dict[tuple[str, Copy], Version | None] = {}
 
     def downloaded(self, volume: str, node: str) -> str:
         """Return a text that changes when another version of a volume is downloaded. It is empty if that is unknown."""
@@ -102,6 +104,25 @@ class ImageVersions:
             problem = f"the file on {listed(sorted(names))} is not the listed one, and is not replaced"
             yield item.finding(option, problem, "Give the new version a new name, or remove the file", warning=True)
 
+    def find_mismatch(self, item: Wanted, copies: Mapping[str, Copy], node: str) -> str | None:
+        """Return why a guest on a node must not be built from its file. Check mode reads that file, too."""
+        wanted = Version.of(item.values)
+        own = [copy for copy in copies.values() if copy.place == SHARED or node in (copy.node, "")]
+        for copy in own:
+            version: Version | None = self._recorded(item.key, copy)
+            if version and version.algorithm != wanted.algorithm and _has_own_checksum(item):
+                version = self._measure_once(item.key, copy, wanted.algorithm)
+            if version is None:
+                return f"the checksum of its file on {copy.node} cannot be read"
+            if option := version.difference(wanted):
+                return f"its file on {copy.node} does not have the listed {option}"
+        return None
+
+    def _measure_once(self, identity: str, copy: Copy, algorithm: str) -> Version | None:
+        if (identity, copy) not in self._measurements:
+            self._measurements[identity, copy] = self._measured(identity, copy, algorithm)
+        return self._measurements[identity, copy]
+
     def _recorded(self, identity: str, copy: Copy) -> Version:
         data = self.records.read(identity).get(copy.place)
         if not isinstance(data, dict) or data.get("stamp") != copy.stamp:
@@ -113,12 +134,13 @@ class ImageVersions:
             version = Version(f"{algorithm}:{NodeFiles(self._api).checksum(copy.node, copy.path, algorithm)}")
         except ProxmoxError:
             return None
-        self._record(identity, copy, version, "")
+        if not self._api.only_compares:
+            self._record(identity, copy, version, "")
         return version
 
     def _record(self, identity: str, copy: Copy, version: Version, download: str) -> None:
         entry = {**asdict(version), "stamp": copy.stamp, "download": download}
-        # without the record, only a warning is lost
+        # without the record, the file is read again
         with contextlib.suppress(ProxmoxError):
             self.records.write(identity, {**self.records.read(identity), copy.place: entry})
 

@@ -104,21 +104,26 @@ class GuestPlan:
         """Return whether an option may only say what somebody has configured inside the existing guest."""
         return not self.is_new and self.written.is_descriptive(path)
 
-    def warn_of_unused(self, path: str, reason: str, hint: str = "") -> Iterator[Finding]:
-        """Warn that an option has no effect, under the key that the user knows."""
+    def warn_of_unused(self, path: str, reason: str, hint: str = "", *, is_harmless: bool = False) -> Iterator[Finding]:
+        """Say that an option has no effect, under the key that the user knows. A new guest's own option is refused."""
         key = self.written.find_key(path)
         if key is None:
             return
-        key = key.removeprefix(DESCRIPTIVE)
         problem = f"has no effect, because {reason}"
+        if self.is_new and not (is_harmless or key.startswith((DEFAULTS, DESCRIPTIVE))):
+            yield self.refuse(key, problem, hint or "Remove it")
+            return
+        key = key.removeprefix(DESCRIPTIVE)
         if key.startswith(DEFAULTS):
             key, problem = key.removeprefix(DEFAULTS), f"the value in pve_guest_defaults {problem}"
         yield self.warn(key, problem, hint)
 
-    def warn_of_own_unused(self, path: str, reason: str, hint: str = "") -> Iterator[Finding]:
+    def warn_of_own_unused(
+        self, path: str, reason: str, hint: str = "", *, is_harmless: bool = False
+    ) -> Iterator[Finding]:
         """Do the same for an option that, as a default, is only meant for other guests."""
         if not (self.written.is_default(path) or self.only_describes(path)):
-            yield from self.warn_of_unused(path, reason, hint)
+            yield from self.warn_of_unused(path, reason, hint, is_harmless=is_harmless)
 
 
 def plan_change(kind: GuestKind, change: Change) -> GuestPlan:

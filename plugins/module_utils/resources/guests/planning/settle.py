@@ -13,7 +13,7 @@ from ....core.changes import Present, Wanted
 from ....core.kinds import TAGS
 from ....guests.guest import RESTARTING_LOCKS, VM, GuestKind
 from ....guests.options import parse_options
-from ....guests.values import get_list, get_switch, get_text
+from ....guests.values import get_list, get_switch, get_table, get_text
 from ....view.cluster import ClusterView
 from ..options import lxc_lines, notes
 from ..options.definition import GuestDefinition
@@ -35,6 +35,7 @@ def settle_items(
 ) -> SettledItems:
     settled = SettledItems({}, {})
     templates: dict[str, str] = {}
+    filtered = _list_filtered_guests(view)
     if any(isinstance(item.values.get("clone"), str) for item in items):
         templates = list_template_names(definition.kind, items, view)
     for item in items:
@@ -44,6 +45,8 @@ def settle_items(
         elif guest:
             item = _settle_environment(item, guest)
         item = _resolve_clone_name(item, templates)
+        if guest and item.key in filtered:
+            item = _flag_new_interfaces(item, guest)
         if guest and (reason := _find_reason_not_to_start(item, guest, view)):
             settled.not_started[item.key] = reason
             item = _set_option(item, "running", None)
@@ -101,6 +104,22 @@ def _settle_environment(item: Wanted, container: Present) -> Wanted:
     if variables is not None and not lxc_lines.merge_environment(variables, container.raw.get("env")):
         return _set_option(item, "env", None)
     return item
+
+
+def _list_filtered_guests(view: ClusterView) -> set[str]:
+    """Return those for which this call has an enabled firewall."""
+    for part in view.api.forecast.parts if view.api.forecast else ():
+        if part.name == "guest_firewall" and not part.removes:
+            return {item.key for item in part.wanted if item.values.get("enable", item.values.get("rules"))}
+    return set()
+
+
+def _flag_new_interfaces(item: Wanted, guest: Present) -> Wanted:
+    """Proxmox filters no interface without its flag."""
+    interfaces, existing = get_table(item.values, "networks"), get_table(guest.values, "networks")
+    added = {slot: {"firewall": True, **get_table(interfaces, slot)} for slot in interfaces if interfaces[slot]}
+    added = {slot: keys for slot, keys in added.items() if slot not in existing}
+    return _set_option(item, "networks", {**interfaces, **added}) if added else item
 
 
 def _resolve_clone_name(item: Wanted, templates: Mapping[str, str]) -> Wanted:

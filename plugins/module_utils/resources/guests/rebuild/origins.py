@@ -76,11 +76,18 @@ class Origins:
             noun = "template"
         return f"{noun} {guest.key} {options.name}".strip()
 
-    def _describe_differences(self, wanted: GuestOptions, guest: Present) -> Iterator[str]:
+    def find_build(self, guest: Present) -> Build | None:
+        """Return None unless the record is that of this very guest."""
         build = Build.read(self.records, guest.key)
         if not build.time or (build.marks and set(build.marks).isdisjoint(list_marks(guest))):
+            return None
+        return build
+
+    def _describe_differences(self, wanted: GuestOptions, guest: Present) -> Iterator[str]:
+        build = self.find_build(guest)
+        if build is None:
             return
-        if _digest_keys(wanted) not in ("", build.keys):
+        if guest.values.get("template") and _digest_keys(wanted) not in ("", build.keys):
             yield "created with other keys than those in ssh_keys (ssh_public_keys)"
         for option, source in wanted.list_origins().items():
             if option == "clone" and not source.isdecimal():
@@ -110,4 +117,8 @@ def _digest_keys(wanted: GuestOptions) -> str:
     """Proxmox only takes the SSH keys of a container with an archive."""
     if not (wanted.ssh_public_keys and wanted.ostemplate):
         return ""
-    return hashlib.sha256("\n".join(wanted.ssh_public_keys).encode()).hexdigest()[:16]
+    return digest_keys(wanted.ssh_public_keys)
+
+
+def digest_keys(keys: Sequence[str]) -> str:
+    return hashlib.sha256("\n".join(keys).encode()).hexdigest()[:16]

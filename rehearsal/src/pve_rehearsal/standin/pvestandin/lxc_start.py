@@ -69,7 +69,8 @@ def _make_unique(root: Path, keys: Path) -> None:
     command = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", root / containers.HOST_KEY]
     programs.run(command, check=True)
     (root / "etc/machine-id").write_text(f"{secrets.token_hex(16)}\n")
-    shutil.copyfile(keys, root / "root/.ssh/authorized_keys")
+    # ct_modify_file in PVE/LXC/Setup/Base.pm
+    (root / "root/.ssh/authorized_keys").write_text(f"# --- BEGIN PVE ---\n{keys.read_text()}# --- END PVE ---\n")
     # a rack has its own Debian mirror
     shutil.copyfile(f"/{SOURCES}", root / SOURCES)
 

@@ -322,6 +322,8 @@ def test_every_check_has_a_case():
     for module in pkgutil.iter_modules(checks.__path__):
         names.update(dir(importlib.import_module(f"{checks.__name__}.{module.name}")))
     tested = {case[0].__name__ for case in CASES} | {"check_route", "check_item", "check_ha_state"}
+    # these ask other modules of the same call: test_unfit_sources.py and test_firewall_effect.py
+    tested |= {"check_images", "check_firewall"}
     assert {name for name in names if name.startswith("check_")} == tested
 
 

@@ -60,6 +60,13 @@ def unlink(ctx: Context, params: dict[str, Any]) -> None:
     configs.change("qemu", ctx.node, str(params["vmid"]), {}, delete, force=force)
 
 
+@endpoint("GET", f"{_ONE}/cloudinit")
+def cloud_init(ctx: Context, params: dict[str, Any]) -> list[dict[str, str]]:
+    """Only the addresses. The stand-in has no drive that could be outdated, so nothing is pending."""
+    settings = guests.read(ctx.node, params["vmid"], "qemu").current
+    return [{"key": key, "value": value} for key, value in settings.items() if key.startswith("ipconfig")]
+
+
 @endpoint("GET", _ONE)
 def subdirectories(ctx: Context, params: dict[str, Any]) -> list[dict[str, str]]:
     return [{"subdir": name} for name in hash_order(("config", "pending"))]
