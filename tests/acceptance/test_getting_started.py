@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -128,6 +129,49 @@ def test_page(home):
         assert "alice@pve:PVEAdmin" in site.run("pve1", ["cat", "/etc/pve/user.cfg"])
         assert "vzdump: nightly" in site.run("pve1", ["cat", "/etc/pve/jobs.cfg"])
         assert planned() == set()
+
+        def apply(variables):
+            file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | variables))
+            run(again, in_rack=True)
+
+        def status(path, *options):
+            url = f"https://10.99.0.12:8006/api2/json/{path}"
+            return int(run(f"curl -ks -o /dev/null -w '%{{http_code}}' {shlex.join(options)} {url}", in_rack=True))
+
+        edit_access(site, apply, status)
+        assert planned() == set()
+
+
+def edit_access(site, apply, status):
+    """What the inventory stops granting stops working."""
+    rule = {"type": "in", "macro": "HTTP", "source": "203.0.113.0/24"}
+    alice = {"userid": "alice@pve"}
+    apply(
+        {
+            "pve_firewall_rules": [{**rule, "action": "ACCEPT"}],
+            "pve_access_users": [{**alice, "password": "first-password"}],
+            "pve_access_tokens": [{"tokenid": "alice@pve!ci", "secret_file": "/etc/pve/priv/ci.token"}],
+        }
+    )
+    secret = site.run("pve1", ["cat", "/etc/pve/priv/ci.token"]).strip().rpartition("=")[2]
+
+    def statuses():
+        logins = [
+            status("access/ticket", "-d", "username=alice@pve", "-d", f"password={which}-password")
+            for which in ("first", "second")
+        ]
+        return [status("version", "-H", f"Authorization: PVEAPIToken=alice@pve!ci={secret}"), *logins]
+
+    assert statuses() == [200, 200, 401]
+    apply(
+        {
+            "pve_firewall_rules": [{**rule, "action": "DROP"}],
+            "pve_access_users": [{**alice, "password": "second-password"}],
+            "pve_access_tokens": [],
+        }
+    )
+    assert statuses() == [401, 401, 200]
+    assert re.findall(r"HTTP\((\w+)\)", site.run("pve1", ["cat", "/etc/pve/firewall/cluster.fw"])) == ["DROP"]
 
 
 def with_bridge(text):
