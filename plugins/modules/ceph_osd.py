@@ -160,6 +160,15 @@ options:
       - Refuses an OSD that ran on another host. No disk is wiped, despite O(allow_wipe).
     type: str
     version_added: 0.6.0
+  on_mismatch:
+    description:
+      - What to do if an existing OSD lacks the encryption, DB or WAL device of its entry, which only its creation
+        can apply.
+      - V(fail) fails after all other changes, unless O(take_back_from) is set.
+    type: str
+    choices: [fail, warn]
+    default: fail
+    version_added: 0.8.0
   drain_timeout:
     description:
       - Time limit in seconds until Ceph calls each of the removed OSDs safe to destroy, and all placement groups
@@ -215,6 +224,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+mismatches:
+  description: The settings of O(on_mismatch), each with C(subject), C(option), C(problem) and C(hint).
+  returned: if there are any
+  type: list
+  elements: dict
+  version_added: 0.8.0
 osds:
   description: OSDs of this node, in check mode as they are now.
   returned: success

@@ -71,6 +71,14 @@ options:
         description: Whether to also replace disks of a ZFS pool that have not failed.
         type: bool
         default: false
+  on_mismatch:
+    description:
+      - What to do if an existing ZFS pool lacks the RAID level of its item, which only its creation can apply.
+      - V(fail) fails after all other changes.
+    type: str
+    choices: [fail, warn]
+    default: fail
+    version_added: 0.8.0
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
@@ -85,6 +93,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+mismatches:
+  description: The settings of O(on_mismatch), each with C(subject), C(option), C(problem) and C(hint).
+  returned: if there are any
+  type: list
+  elements: dict
+  version_added: 0.8.0
 changes:
   description: The file systems that were created, and the disks that were taken over or replaced, in this order.
   returned: success

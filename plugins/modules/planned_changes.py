@@ -207,6 +207,12 @@ refusals:
   type: list
   elements: str
   version_added: 0.8.0
+mismatches:
+  description: The settings that existing pools and OSDs lack, as their modules return them.
+  returned: if there are any
+  type: list
+  elements: dict
+  version_added: 0.8.0
 warned:
   description: The warnings of the modules.
   returned: with O(return_warnings)
@@ -255,6 +261,7 @@ class _Module(Module):
         super().prepare()
         self.given = []
         self.warned: list[str] = []
+        self.mismatches: list[dict[str, str]] = []
         steps = self.params.get("steps")
         for step in steps if isinstance(steps, list) else ():
             if isinstance(step, dict):
@@ -316,6 +323,8 @@ def compare(module: _Module) -> dict[str, Any]:
     if stopped := module.params["stopped"]:
         line = Line(Change("", f"what the API manages, because {', '.join(stopped)} does not run"), "unknown")
         planned.append(_item(module, module.params["steps"][-1], line))
+    if module.mismatches:
+        tracked["mismatches"] = module.mismatches
     if module.params["return_warnings"]:
         warned = [masked(text, module.no_log_values, HIDDEN) for text in module.warned]
         return {"changed": False, "planned": planned, "warned": warned, **tracked}
@@ -391,6 +400,7 @@ def _on_node(module: _Module, name: str, options: Mapping[str, Any], *, reboots:
     view = View(module, batch.checked(name, options, operation.arguments))
     view.pending = []
     result = operation.converge(view)
+    module.mismatches += result.get("mismatches", ())
     yield from map(Line, changes_in({"modules": {name: result}}))
     yield from (_pending(finding, "problem") for finding in view.pending)
     for reason in result.get("reboot_required") or ():

@@ -19,6 +19,7 @@ from ..api.client import Client
 from ..api.connection import Api
 from ..api.product import BACKUP_SERVER
 from ..ceph.osd.disks import Disks
+from ..core import mismatches
 from ..core.changes import refuse
 from ..core.errors import ApiError, NotInstalled, ProxmoxError, TaskError, Timeout
 from ..core.findings import Finding, listed
@@ -26,10 +27,12 @@ from ..core.lost_node import advice
 from ..guests.storages import Storage
 from ..lease import losses
 from ..node.machine import Machine
+from ..node.zfs import vdevs
 from ..view.cluster import ClusterView
-from . import btrfs, luns, mount_unit, takeover, zpool, zpool_import
+from . import btrfs, luns, mount_unit, takeover, zpool, zpool_import, zpool_layout
 from .file_systems import CONSENTS, DATASTORE_SPEC, STORAGE_SPEC, FileSystem, check, unusable
 from .mount_points import MOUNTS, NODE_MOUNTS
+from .zpool_extension import Attachment, NewVdev
 
 if TYPE_CHECKING:
     from ..core.options import Options
@@ -40,7 +43,7 @@ _API = "/nodes/{node}/disks"
 
 
 def _arguments(spec: dict[str, Any]) -> dict[str, Any]:
-    return {"config": {"type": "list", "elements": "dict", "required": True, "options": spec}}
+    return {"config": {"type": "list", "elements": "dict", "required": True, "options": spec}, **mismatches.ARGUMENTS}
 
 
 DATASTORE_ARGUMENTS, STORAGE_ARGUMENTS = map(_arguments, (DATASTORE_SPEC, STORAGE_SPEC))
@@ -58,6 +61,7 @@ class DiskPlan:
     missing: list[FileSystem]
     steps: list[zpool.AnyStep | TakeBackStep | takeover.Mount | mount_unit.Start]
     warnings: list[Finding]
+    mismatches: list[mismatches.Mismatch]
 
 
 def plan(
@@ -77,6 +81,7 @@ def plan(
     steps: list[zpool.AnyStep | TakeBackStep | takeover.Mount | mount_unit.Start] = []
     findings: list[Finding] = []
     missing = []
+    differing: list[mismatches.Mismatch] = []
     survivors = _survivors(disks, wanted, existing, reinstalled) if reinstalled else {}
     for one in wanted:
         if one.name in survivors:
@@ -100,8 +105,13 @@ def plan(
             missing.append(one)
             steps += zpool.added(one)
         elif api and one.kind == "zfs" and not wrong:
-            for found in zpool.compare(api.get(f"{_API}/zfs/{one.name}"), disks, one):
+            tree = api.get(f"{_API}/zfs/{one.name}")
+            compared = list(zpool.compare(tree, disks, one))
+            for found in compared:
                 (findings if isinstance(found, Finding) else steps).append(found)
+            # an extension changes the layout, and has checked it
+            if not any(isinstance(found, (Attachment, NewVdev)) for found in compared):
+                differing += zpool_layout.list_mismatches(disks.machine, one, vdevs(tree))
     if not reinstalled:
         findings = [_name_recovery(disks, wanted, finding) for finding in findings]
     findings = [one.inside("config") for one in [*findings, *_other_type(wanted, known or {})]]
@@ -109,7 +119,7 @@ def plan(
     if api and reinstalled:
         for other in _unlisted_pools(api, disks, wanted, reinstalled, pools):
             (findings if isinstance(other, Finding) else steps).append(other)
-    return DiskPlan(missing, steps, findings)
+    return DiskPlan(missing, steps, findings, differing)
 
 
 def _name_recovery(disks: Disks, wanted: Sequence[FileSystem], finding: Finding) -> Finding:
@@ -317,4 +327,5 @@ def _converge(module: Options, connect: Callable[[], Client], machine: Machine |
     created = [one.summary() for one in [*planned.missing, *planned.steps]]
     created += [one.summary("add") for one in added if one not in planned.missing]
     wwns = {} if client.product is BACKUP_SERVER else {"wwns": luns.claimed(present, wanted)}
-    return {"changed": bool(created), "changes": created, **wwns, "diff": {"before": [], "after": created}}
+    result = {"changed": bool(created), "changes": created, **wwns, "diff": {"before": [], "after": created}}
+    return mismatches.report_mismatches(module, planned.mismatches, result)

@@ -68,7 +68,7 @@ STORAGE_SPEC = {
 class FileSystem:
     """One item of C(config). C(mounts): where the product mounts file systems. C(options): of a ZFS pool.
 
-    C(consents): those of C(CONSENTS) that name it.
+    C(consents): those of C(CONSENTS) that name it. C(names_level): C(raidlevel) is not just the default.
     """
 
     name: str
@@ -81,6 +81,7 @@ class FileSystem:
     replace_healthy: bool = False
     vdevs: int | None = None
     consents: frozenset[str] = frozenset()
+    names_level: bool = False
 
     @classmethod
     def from_config(cls, item: Mapping[str, Any], consents: Mapping[str, Any] | None = None) -> FileSystem:
@@ -92,7 +93,8 @@ class FileSystem:
         healthy = bool(item.get("replace_healthy"))
         given = frozenset(name for name in CONSENTS if item["name"] in ((consents or {}).get(name) or ()))
         devices, vdevs = tuple(item["devices"]), item.get("vdevs")
-        return cls(item["name"], devices, kind, raidlevel, mounts, options, classes, healthy, vdevs, given)
+        names_level = bool(item.get("raidlevel"))
+        return cls(item["name"], devices, kind, raidlevel, mounts, options, classes, healthy, vdevs, given, names_level)
 
     @property
     def layout(self) -> tuple[str, list[tuple[str, ...]]]:

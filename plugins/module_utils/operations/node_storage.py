@@ -99,6 +99,11 @@ options:
       - Refuses a pool or volume group that another host has used last, and a LUN of a SAN that does not record this name.
       - Also imports the pools that are not in O(config), if a storage of this node uses them, and they pass the same checks.
     version_added: 0.6.0
+  on_mismatch:
+    description:
+      - What to do if an existing ZFS pool lacks the RAID level or C(ashift) of its item, which only its creation can apply.
+      - V(fail) fails after all other changes, unless O(take_back_from) is set.
+    version_added: 0.8.0
   take_back_pools:
     description: Further ZFS pools to import with O(take_back_from), if they pass the same checks.
     version_added: 0.6.0
@@ -134,6 +139,12 @@ options:
     allow_extend: [tank]
 """
     returns = """
+mismatches:
+  description: The settings of O(on_mismatch), each with C(subject), C(option), C(problem) and C(hint).
+  returned: if there are any
+  type: list
+  elements: dict
+  version_added: 0.8.0
 changes:
   description: >-
     What was created, and other changes with their C(action), V(add), V(replace), V(import), V(attach), V(extend), V(activate),

@@ -65,6 +65,11 @@ options:
         version_added: 0.7.0
       replace_healthy:
         description: Whether to also replace disks of a ZFS pool that have not failed.
+  on_mismatch:
+    description:
+      - What to do if an existing ZFS pool lacks the RAID level of its item, which only its creation can apply.
+      - V(fail) fails after all other changes.
+    version_added: 0.8.0
 """
     examples = """
 - name: Create a file system for a datastore
@@ -73,6 +78,12 @@ options:
       - {name: store1, devices: [/dev/disk/by-id/ata-SAMSUNG_S5Y1NX0], filesystem: xfs}
 """
     returns = """
+mismatches:
+  description: The settings of O(on_mismatch), each with C(subject), C(option), C(problem) and C(hint).
+  returned: if there are any
+  type: list
+  elements: dict
+  version_added: 0.8.0
 changes:
   description: The file systems that were created, and the disks that were taken over or replaced, in this order.
   returned: success

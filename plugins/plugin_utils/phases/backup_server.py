@@ -19,6 +19,7 @@ from . import (
     debian,
     hooks,
     inner_servers,
+    mismatches,
     removals,
     resources,
     server_certificate,
@@ -227,7 +228,7 @@ def services(host: Host) -> Work:
 @PHASE.step("pbs_disk")
 def disks(host: Host) -> Work:
     if config := host.values["pbs_server_disks"]:
-        yield Call({"config": config})
+        yield Call({"config": config, **mismatches.choose_options(host)})
 
 
 @PHASE.step("node_datasets")

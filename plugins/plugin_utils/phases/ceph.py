@@ -14,7 +14,7 @@ from ...module_utils.health import ceph as ceph_health
 from ...module_utils.node.answer import CephInfo, DaemonKind
 from ..ceph import checks as ceph_checks
 from ..ceph.layout import KINDS
-from . import ceph_cluster, ceph_pool_fit, hooks, rejoining, removals, storage
+from . import ceph_cluster, ceph_pool_fit, hooks, mismatches, rejoining, removals, storage
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
 from .context import Data, Host, node_of
 from .model import Call, Note, Phase, Problem, Unknown, Work
@@ -139,6 +139,8 @@ def osds(host: Host) -> Work:
         )
         # a dead disk must not hold up the later phases
         options |= {"start_failed": False} if host.run.planning or host.run.variables.get("__pve_site") else {}
+        # a removal may be the first half of a replacement
+        options |= mismatches.WARN if plan(host).remove_osds else mismatches.choose_options(host)
         yield Call(options | storage.take_back(host), comparison={"new": plan(host).new})
 
 

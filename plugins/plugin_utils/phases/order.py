@@ -267,6 +267,7 @@ ORDER = (
     "verify_servers.server_messages",
     "verify.grants",
     "verify.realms",
+    "verify.disks",
     "verify.verdict",
     "before_guest_system.tasks",
     "guests.keys",

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ...module_utils.disks.file_systems import CONSENTS
 from ...module_utils.resources.storage import Storage
-from . import dataset_needs, rejoining
+from . import dataset_needs, mismatches, rejoining
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 
@@ -67,13 +67,17 @@ def logins(host: Host) -> Work:
 @PHASE.step("node_storage", reads=True)
 def survey(host: Host) -> Work:
     """In check mode."""
+    return _ask_for_disks(host, mismatches.WARN)
+
+
+def _ask_for_disks(host: Host, on_mismatch: Data) -> Work:
     options = {name: pools for name in CONSENTS if (pools := host.values[f"pve_storage_{name}"])}
     options |= take_back(host)
     if pools := _pools_to_take_back(host):
         options["take_back_pools"] = pools
     # a reinstalled node may have pools that only the cluster knows
     if host.values["pve_storage_local"] or "take_back_from" in options:
-        yield Call({"config": host.values["pve_storage_local"], **options})
+        yield Call({"config": host.values["pve_storage_local"], **options, **on_mismatch})
 
 
 @PHASE.step(reads=True)
@@ -89,8 +93,10 @@ def luns(host: Host) -> Work:
 
 @PHASE.step("node_storage")
 def disks(host: Host) -> Work:
-    if host.run.planning or host.result(_DISKS).get("changes"):
-        yield from survey(host)
+    surveyed, on_mismatch = host.result(_DISKS), mismatches.choose_options(host)
+    has_to_fail = surveyed.get("mismatches") and not on_mismatch
+    if host.run.planning or surveyed.get("changes") or has_to_fail:
+        yield from _ask_for_disks(host, on_mismatch)
 
 
 def _with_compression(host: Host, datasets: list[Data]) -> list[Data]:

@@ -47,6 +47,7 @@ from . import (
     result_files,
     tracking,
     verify_access,
+    verify_disks,
     verify_servers,
     verify_settings,
 )
@@ -239,6 +240,7 @@ def _outcome(host: Host, consumer: Consumer) -> Outcome:
         for bond in bonds_in(node):
             examination.judge(bond, name, node["hostname"], only_warn=not verify_servers.on_request(host))
     verify_access.examine(_members(host), examination)
+    verify_disks.examine(host, _members(host), examination)
     others = list(verify_servers.failed_messages(host))
     if not host.run.check_mode:
         others += backup.unproven(host, _nodes(host), skipped=_skips(host, "backup"))
@@ -312,6 +314,11 @@ def grants(host: Host) -> Work:
 @PHASE.step("resources", reads=True)
 def realms(host: Host) -> Work:
     return verify_access.ask_for_realms(host, _answering(host))
+
+
+@PHASE.step("planned_changes", reads=True)
+def disks(host: Host) -> Work:
+    return verify_disks.ask(host, _answering(host))
 
 
 def _have_all_joined(host: Host) -> bool:

@@ -17,6 +17,7 @@
 
 - name: Format empty disks, and take over those with a datastore
   baremetal.proxmox.step: {name: backup_server.disks}
+  register: __pve_backup_server_disks
 
 - name: Configure ZFS datasets
   baremetal.proxmox.step: {name: backup_server.datasets}

@@ -12,7 +12,7 @@
     - name: Test the notification targets
       ansible.builtin.import_tasks: messages.yml
 
-- name: Check the access
+- name: Check the access and the disks
   # The verdict reports a host that does not answer
   ignore_unreachable: true
   any_errors_fatal: false
@@ -28,6 +28,12 @@
       loop: "{{ query('baremetal.proxmox.decided', 'verify.realms') }}"
       delegate_to: "{{ item }}"
       register: __pve_verify_realms
+
+    - name: Compare ZFS pools and OSDs with the inventory
+      baremetal.proxmox.step: {name: verify.disks, item: "{{ item }}"}
+      loop: "{{ query('baremetal.proxmox.decided', 'verify.disks') }}"
+      delegate_to: "{{ item }}"
+      register: __pve_verify_disks
 
 - name: Look for problems
   baremetal.proxmox.step: {name: verify.verdict}

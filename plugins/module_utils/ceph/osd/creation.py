@@ -7,8 +7,9 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
+from ...core.mismatches import Mismatch
 from ..osd_map import Osd
 from . import crush, leftovers
 from .default_sizes import DefaultSizes
@@ -20,6 +21,10 @@ from .steps import Clean, Complete, Configure, Create, Destroy, Forget, MarkIn, 
 ORDER = (Start, MarkIn, Purge, Clean, Destroy, Forget, Wipe, Create, Configure)
 # The metadata of a new physical volume takes the room of one extent
 _LVM_OVERHEAD = 4 << 20
+_REPLACE = (
+    "Correct the entry, or replace the OSD: move its disk to pve_ceph_osds_remove (state: absent of the module) for one run,"
+    " and then list it again"
+)
 
 
 class Creation(OsdPlan):
@@ -154,7 +159,9 @@ class Creation(OsdPlan):
         return list({osd.number: osd for osd in osds if not self.planned(osd)}.values())
 
     def _existing(self, entry: OsdEntry, disk: Disk, osds: list[Osd], interrupted: list[Osd]) -> None:
-        """An OSD stays as it was created; what cannot be changed is a warning."""
+        """An OSD stays as it was created."""
+        for option, problem in self._compare(entry, disk, osds):
+            self.mismatches.append(Mismatch(osds[0].name, option, problem, _REPLACE))
         if len(osds) + len(interrupted) > entry.count or (interrupted and entry.count == 1):
             names = ", ".join(osd.name for osd in [*osds, *interrupted])
             self.warnings.append(f"{entry.where}: expected {entry.count} OSD(s) on the disk, found {names}.")
@@ -162,13 +169,18 @@ class Creation(OsdPlan):
             if interrupted:
                 leftovers.clean(self, entry.where, interrupted)
             self.steps.append(Complete(entry.where, entry, disk))
+
+    def _compare(self, entry: OsdEntry, disk: Disk, osds: list[Osd]) -> Iterator[tuple[str, str]]:
+        """Yield each given option that the OSDs of a disk lack, with the problem."""
+        name = f"{osds[0].name} on {entry.device}"
+        if entry.encrypted and not self.safety.is_encrypted(disk):
+            yield "encrypted", f"{name} is not encrypted, although its entry says so"
+        if entry.osds_per_device and len(osds) > entry.osds_per_device:
+            yield "osds_per_device", f"{entry.device} has {len(osds)} OSDs, but its entry asks for {entry.count}"
         for kind, device, _size in entry.db_devices():
             other = self.disks.find(device)
             if not other or not any(one.role == kind and self.safety.osd(one) in osds for one in other.labels):
-                self.warnings.append(
-                    f"{entry.where}: the {kind.upper()} of {osds[0].name} is not on {device}. It cannot be moved once the OSD"
-                    " exists."
-                )
+                yield f"{kind}_device", f"the {kind.upper()} of {name} is not on {device}"
 
     def _activated(self, osd: Osd) -> bool:
         return os.path.lexists(self.safety.machine.path(f"/var/lib/ceph/osd/ceph-{osd.number}/block"))

@@ -86,6 +86,11 @@ class DiskSafety:
         pools = re.findall(r"^\s+pool\s+(\S+)", storages, re.MULTILINE)
         self.storage_pools = {pool.partition("/")[0] for pool in pools}
 
+    def is_encrypted(self, disk: Disk) -> bool:
+        """Return whether ceph-volume has encrypted the OSDs on a disk."""
+        groups = [group for name in disk.groups if (group := self.groups.get(name))]
+        return any("ceph.encrypted=1" in tags.split(",") for group in groups for tags in group.tags.values())
+
     # Wiping
 
     def refusal(self, disk: Disk, *, wipe: bool, allow_wipe: bool, given_up: Collection[str] = ()) -> str | None:

@@ -67,11 +67,6 @@ def _entry(safety: DiskSafety, disk: Disk, osds: list[Osd]) -> dict[str, Any]:
     entry: dict[str, Any] = {"device": disk.name}
     entry |= {f"{kind}_device": other.name for kind, other in _beside(safety, disk, first).items()}
     entry |= {"device_class": first.device_class} if first.device_class else {}
-    entry |= {"encrypted": True} if _encrypted(disk, safety) else {}
+    entry |= {"encrypted": True} if safety.is_encrypted(disk) else {}
     entry |= {"osds_per_device": len(osds)} if len(osds) > 1 else {}
     return entry
-
-
-def _encrypted(disk: Disk, safety: DiskSafety) -> bool:
-    groups = [group for name in disk.groups if (group := safety.groups.get(name))]
-    return any("ceph.encrypted=1" in tags.split(",") for group in groups for tags in group.tags.values())

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ...core import identifiers
+from ...core import identifiers, mismatches
 from ...core.findings import Finding, expected
 
 GIB = 1 << 30
@@ -45,6 +45,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "drain_timeout": {"type": "int", "default": 3600},
     "start_failed": {"type": "bool", "default": True},
     "take_back_from": {"type": "str"},
+    **mismatches.ARGUMENTS,
 }
 
 

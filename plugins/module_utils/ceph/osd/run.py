@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from ...api.client import Client
 from ...core.errors import ApiError, InputError, ProxmoxError, TaskError
+from ...core.mismatches import Mismatch, report_mismatches
 from ...core.wait import Deadline
 from ...lease.lock import held
 from ...node.hardware.devices import Devices
@@ -51,6 +52,7 @@ class OsdRun:
         self.devices = devices
         self.node = client.node if client.installed else machine.hostname
         self.reinstalled = self.params.get("take_back_from")
+        self.mismatches: list[Mismatch] = []
 
     def close(self) -> None:
         self.client.close()
@@ -95,13 +97,14 @@ class OsdRun:
         if revived:
             self._read()
             planned = [*revived, *planned]
-        return {
+        result = {
             "changed": bool(planned),
             **({"revived": [step.osd.number for step in revived]} if revived else {}),
             "osds": osds(self.safety, self.node),
             "changes": [step.summary() for step in planned],
             "diff": steps.diff(planned),
         }
+        return report_mismatches(self.module, self.mismatches, result)
 
     def _read(self) -> None:
         disks = Disks(self.machine, self.devices)
@@ -139,6 +142,7 @@ class OsdRun:
         _refuse(plan.problems)
         for sentence in plan.warnings:
             self.module.warn(sentence)
+        self.mismatches = plan.mismatches
         return plan.steps
 
     def _creation(self, entries: list[OsdEntry], orphans: Sequence[Osd]) -> Creation:

@@ -12,6 +12,7 @@ from typing import Any, ClassVar
 
 from ...core import wording
 from ...core.effects import DESTROYS, MOVES_DATA
+from ...core.mismatches import Mismatch
 from ..osd_map import Osd
 from .disk_safety import DiskSafety
 from .disks import Disk
@@ -281,6 +282,7 @@ class OsdPlan:
         self.steps: list[OsdStep] = []
         self.problems: list[str] = []
         self.warnings: list[str] = []
+        self.mismatches: list[Mismatch] = []
 
     def refuse(self, where: str, *sentences: str) -> None:
         self.problems += [f"{where}: {sentence}" for sentence in sentences]

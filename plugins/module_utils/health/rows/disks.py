@@ -10,13 +10,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from ..check import OFTEN, SELDOM, Context, Fault, Faults, Rows, Severity, Unknown, typed
+from ...core.mismatches import Mismatch
+from ..check import OFTEN, SELDOM, Consumer, Context, Fault, Faults, Rows, Severity, Unknown, typed
 from .storages import RELIEF_PERCENT
 
 if TYPE_CHECKING:
     from ...node.answer import NodeInfo
 
 ROWS = Rows()
+MISMATCH = "mismatch"
 
 
 @dataclass
@@ -196,3 +198,17 @@ def zfs(reading: ZfsPool, context: Context) -> Faults:
             hint = "Take it out with 'zpool remove', and add a new one"
             add(one.disk, f"the hot spare {one.disk} is {one.state}", hint, Severity.WARNING)
     yield from found
+
+
+@ROWS.add(
+    f"{MISMATCH}/{{node}}/{{name}}/{{option}}",
+    Mismatch,
+    title="A ZFS pool or an OSD lacks a setting of the inventory that only its creation can apply",
+    advice="Correct the inventory, or replace the pool or OSD",
+    left_out={
+        Consumer.WATCH: "The monitor does not know the inventory",
+        Consumer.REPORT: "Only verify.yml and site.yml compare the disks",
+    },
+)
+def mismatch(reading: Mismatch, _context: Context) -> Faults:
+    yield Fault(reading.problem, {"name": reading.subject, "option": reading.option}, reading.hint)

@@ -300,6 +300,12 @@ FAULTS = {
         "still in force: acl /vms/100 eva@pve PVEAdmin",
         sets("undeclared", [LEFTOVER]),
     ),
+    "mismatch/pve1/tank/ashift": (
+        "its vdevs have 9",
+        sets(
+            "mismatches", [{"subject": "tank", "option": "ashift", "problem": "its vdevs have 9", "hint": "Correct it"}]
+        ),
+    ),
     "ldap/corp": (
         "cross the network unencrypted",
         both(sets("realms", [REALM]), sets("demands", {"pve_access_realms": [REALM]})),

@@ -183,7 +183,7 @@ class Rack:
         self.files = {"/etc/pve/corosync.conf": f"nodelist {{\n{nodes}}}\n{device}{totem}"}
         self.off, self.no_ssh, self.api, self.ceph, self.checks, self.demands = set(), set(), {}, {}, {}, {}
         self.osds_down, self.osds_out, self.mons_down = set(), set(), set()
-        self.cut_off, self.undeclared, self.realms = set(), [], []
+        self.cut_off, self.undeclared, self.realms, self.mismatches = set(), [], [], []
         self.settings = {"failovers": [], "replicas": [], "shadowed_rules": [], "guest_firewalls": {}}
         self.guests, self.storages = [], [{"storage": "tank", "type": "zfspool", "content": "images,rootdir"}]
         self.backup = {"volid": "nas:backup/ct/100", "vmid": 100, "ctime": int(self.now) - 3600, "size": 1}
@@ -315,6 +315,7 @@ class Rack:
         health = pbs_info.read_health(Client.local(BACKUP_SERVER, reads=True), self.pbs1)
         hosts["pve1"]["__pve_verify_servers_health"] = {"results": [{"item": "pbs1", "health": health}]}
         hosts["pve1"]["__pve_verify_grants"] = {"results": [{"item": "pve1", "undeclared": self.undeclared}]}
+        hosts["pve1"]["__pve_verify_disks"] = {"results": [{"item": "pve1", "mismatches": self.mismatches}]}
         realms = {"item": "pve1", "modules": {"realm": {"gathered": self.realms}}}
         hosts["pve1"]["__pve_verify_realms"] = {"results": [realms]}
         return Run({"hostvars": Hostvars(hosts), **hosts["pve1"]}, DataLoader()).own

@@ -112,8 +112,27 @@ def test_db_and_wal(world: OsdWorld) -> None:
     assert world.run(config)["changed"] is False
     gathered = world.run(state="gathered")["gathered"]
     assert gathered == [{"device": A, "db_device": C, "wal_device": B, "device_class": "ssd"}]
-    warned = world.run({"device": A, "db_device": B})["warnings"]
-    assert [text for text in warned if "the DB of osd.0 is not on" in text]
+
+
+@pytest.mark.parametrize(
+    ("created", "given"),
+    [
+        ({}, {"encrypted": True}),
+        ({}, {"db_device": C}),
+        ({"db_device": C, "db_size": 2}, {"wal_device": C}),
+        ({"osds_per_device": 2}, {"osds_per_device": 1}),
+    ],
+)
+def test_setting_that_an_osd_lacks_fails_after_the_other_changes(world: OsdWorld, created, given) -> None:
+    world.disk("sda"), world.disk("sdb"), world.disk("sdc", size=4 << 30)
+    world.run({"device": A, **created})
+    config = [{"device": A, **given}, {"device": B}]
+    result = world.run(*config)
+    assert (result["failed"], result["changed"], world.writes) == (True, True, [f"{POST} dev={B}"])
+    assert "pve_ceph_osds_remove" in result["msg"]
+    result = world.run(*config, on_mismatch="warn")
+    assert [(one["subject"], one["option"]) for one in result["mismatches"]] == [("osd.0", *given)]
+    assert [text for text in result["warnings"] if "pve_ceph_osds_remove" in text]
 
 
 def test_dbs_share_a_disk_while_there_is_room(world: OsdWorld) -> None:

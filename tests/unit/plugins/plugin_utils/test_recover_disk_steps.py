@@ -42,7 +42,7 @@ def arguments(*given, **variables):
 
 
 def test_only_the_rejoining_node_takes_its_disks_back():
-    assert arguments(storage.survey, **REJOINING) == [{"config": [], "take_back_from": "pve3"}]
+    assert arguments(storage.survey, **REJOINING) == [{"config": [], "take_back_from": "pve3", "on_mismatch": "warn"}]
     assert arguments(storage.survey, "pve2", **REJOINING) == []
     assert "take_back_from" not in arguments(storage.survey, pve_storage_local=[POOL])[0]
 
@@ -69,7 +69,7 @@ def test_a_failed_check_of_the_disks_reaches_the_verdict(answer, failure):
 
 def test_pools_are_checked_again_once_zfs_is_installed():
     assert arguments(preflight.pools, pve_storage_local=[POOL], **REJOINING) == [
-        {"config": [POOL], "take_back_from": "pve3"}
+        {"config": [POOL], "take_back_from": "pve3", "on_mismatch": "warn"}
     ]
     assert arguments(preflight.pools, pve_storage_local=[POOL]) == []
 

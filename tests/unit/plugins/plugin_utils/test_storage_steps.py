@@ -24,14 +24,19 @@ def calls(step, **variables):
     return [call.arguments for call in STEPS[step].decide(host(**variables))]
 
 
-@pytest.mark.parametrize("step", ["storage.survey", "storage.shared", "storage.targets", "node_options.node"])
+@pytest.mark.parametrize("step", ["storage.survey", "storage.shared", "storage.targets"])
 def test_inventory_without_these_variables_makes_no_call(step):
     assert calls(step) == []
 
 
+def test_node_without_settings_only_looks_for_dropped_rules():
+    (call,) = calls("node_options.node")
+    assert call["config"] == {"firewall_node_rule": {"state": "merged", "allow_lockout": False}}
+
+
 def test_consent_from_the_command_line():
     (call,) = calls("storage.survey", pve_storage_local=[POOL], pve_storage_allow_extend="tank")
-    assert (call.keys(), call["allow_extend"]) == ({"config", "allow_extend"}, ["tank"])
+    assert (call.keys(), call["allow_extend"]) == ({"config", "allow_extend", "on_mismatch"}, ["tank"])
 
 
 def test_only_iscsi_storages_are_defined_early():
@@ -65,7 +70,7 @@ def test_overridden_keeps_the_storages_of_other_variables(variable, item):
 
 def test_resolvers_are_set_on_each_node():
     (call,) = calls("node_options.node", pve_datacenter_node_dns={"servers": ["192.0.2.53"]})
-    assert call["config"] == {"node_dns": {"config": {"servers": ["192.0.2.53"]}, "state": "merged"}}
+    assert call["config"]["node_dns"] == {"config": {"servers": ["192.0.2.53"]}, "state": "merged"}
 
 
 DATASET, OLD_DATASET = {"name": "tank/a", "properties": {"quota": None}}, {"name": "tank/b", "state": "absent"}
