@@ -286,6 +286,9 @@ class Batch:
         refuse(self.connections.list_refusals())
 
     def result(self) -> dict[str, Any]:
+        for part in self.parts:
+            if part.withdrawal:
+                part.withdrawal.await_module(part.name)
         self._refuse_excluded()
         for part in self.parts:
             if part.name == "pool" and (early := cast("Any", part.runner).make_early_part(part, self.parts)):
@@ -346,7 +349,8 @@ class Batch:
         """Whether another part may still refer to items that are absent or not listed any more."""
         if self.check_mode or part.name == "sdn":
             return False
-        if any(item.absent for item in part.wanted):
+        withdraws = part.withdrawal and part.withdrawal.list_identities(part.name)
+        if withdraws or any(item.absent for item in part.wanted):
             return any(_rests_on(type(other.runner.resource), part.runner.resource) for other in self.parts)
         if part.params["state"] != "overridden":
             return False

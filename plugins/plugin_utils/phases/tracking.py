@@ -199,6 +199,8 @@ def recording(host: Host, scope: str, configs: Collection[Data]) -> Data:
     request = _request(host, scope)
     modules = {module for config in configs for module in _modules_with_items(config)}
     request.kinds = [kind for kind in request.declared if KINDS[kind].module in modules]
+    if not host.run.keeps_readings:
+        request.skipped = [kind for kind in GRANTING if kind not in request.kinds]
     request.write = True
     return vars(request)
 

@@ -51,6 +51,8 @@ class Request:
     files: Sequence[str] = ()
     # By kind, a variable of its list that an extra variable, a play or a task has set
     external: dict[str, str] = field(default_factory=dict)
+    # The kinds whose lists this call neither applies nor has found in order, as with tags
+    skipped: list[str] = field(default_factory=list)
 
     # The kinds with lists of members for which such a variable takes the place of one in the inventory
     replaced: list[str] = field(default_factory=list)

@@ -30,6 +30,10 @@ _GUESSED = (
     "an inventory that resembles this one has granted it, and nothing proves that both are the same. If they are not, give this"
     " one a pve_inventory_name. If they are, do so after the next run"
 )
+_RENAMED = (
+    "{} declares it, which was written from the same place under another pve_inventory_name. If that was this inventory, delete"
+    " the file"
+)
 
 
 class Withdrawal:
@@ -40,7 +44,8 @@ class Withdrawal:
 
     def __init__(self, request: Request, shelf: Shelf, lineage: Lineage, warn: Callable[[str], None]) -> None:
         self._request, self._lineage, self._warn = request, lineage, warn
-        self._other_records = shelf.others
+        self._renamed = {file: record for file, record in shelf.others.items() if self._has_same_place(record)}
+        self._other_records = {file: record for file, record in shelf.others.items() if file not in self._renamed}
         self._former_guests = _list_former_guests(shelf.own)
         proven = [holder for holder in shelf.stored.holders if self._is_proven(holder)]
         self._holder = Holder.join(proven)
@@ -52,9 +57,25 @@ class Withdrawal:
         self._dropped = set(filter(self._is_dropped, self._granted - self._listed - self._ended))
         self._disabled = unpack(shelf.stored.disabled)
         self._ending: set[Grant] = set()
+        self._unreached: set[str] = set()
         self.doubts: dict[Finding, None] = {}
         self.held_back: dict[str, None] = {}
         self._review_ssh_keys()
+        if not shelf.stored.declared:
+            self._warn_of_renaming()
+
+    def _has_same_place(self, record: Record) -> bool:
+        return not set(Holder.join(record.holders).proofs).isdisjoint(self._request.proofs)
+
+    def _warn_of_renaming(self) -> None:
+        """A new record knows nothing of what the same edit has dropped."""
+        for file, record in self._renamed.items():
+            unlisted = unpack(Holder.join(record.holders).granted) - self._listed
+            if record.name and unlisted:
+                self._warn(
+                    f"Not withdrawn, because it was granted under the name `{record.name}`, according to {file}:"
+                    f" {_name(unlisted)}. If this is the same inventory, run it once more under that name."
+                )
 
     def _review_ssh_keys(self) -> None:
         """Their module takes them back by itself, but cannot tell whether a file is missing."""
@@ -114,10 +135,15 @@ class Withdrawal:
 
     # -- in a module
 
+    def await_module(self, kind: str) -> None:
+        """If the call fails before that module, it has granted nothing of this kind."""
+        self._unreached.add(kind)
+
     def extend(
         self, resource: Resource, state: str, wanted: Sequence[Wanted], present: Mapping[str, Present]
     ) -> Sequence[Wanted]:
         """Return the items with those that take grants back, and with those that enable a user who has returned."""
+        self._unreached.discard(resource.module)
         if resource.module in USERS:
             wanted = [self._enable(resource, item) for item in wanted]
         grants = self.review(resource, state, wanted, present)
@@ -172,8 +198,7 @@ class Withdrawal:
 
     def _leave_to_others(self, grants: dict[Grant, Item]) -> None:
         for file, record in self._other_records.items():
-            theirs = unpack(Holder.join(record.holders).granted)
-            shared = {grant for grant in grants if _declares(record, theirs, grant)}
+            shared = set(_select_declared(record, grants))
             if shared:
                 self._warn(
                     f"Not withdrawn, because another inventory declares it, according to {file}: {_name(shared)}."
@@ -201,6 +226,9 @@ class Withdrawal:
 
         if guessed := select(self._granted_by_guessed.__contains__):
             yield _GUESSED, guessed
+        for file, record in self._renamed.items():
+            if shared := _select_declared(record, grants):
+                yield _RENAMED.format(file), shared
         earlier, now = self._holder.inputs.get(resource.module, {}), self._request.inputs[resource.module]
         if grants and (reason := _explain_loss(earlier, now, self._request.files)):
             yield reason, grants
@@ -238,7 +266,8 @@ class Withdrawal:
         request = self._request
         vanished = self._former_guests - _list_former_guests(record)
         self._ended |= {one for one in self._granted if one.kind == GUEST_FIREWALL and one.identity in vanished}
-        trusted = {grant for grant in self._listed if grant.kind not in request.external}
+        unapplied = {*request.external, *request.skipped, *self._unreached}
+        trusted = {grant for grant in self._listed if grant.kind not in unapplied}
         granted = (unpack(self._holder.granted) - self._ended) | trusted
         waiting = {grant.kind for grant in self._dropped - self._ended}
         inputs = dict(self._holder.inputs)
@@ -261,8 +290,13 @@ def _name(grants: Mapping[Grant, Item] | set[Grant]) -> str:
     return some(list(map(str, sorted(grants))))
 
 
-def _declares(record: Record, granted: set[Grant], grant: Grant) -> bool:
-    return grant in granted or (not grant.part and grant.identity in record.declared.get(grant.kind, ()))
+def _select_declared(record: Record, grants: Mapping[Grant, Item]) -> dict[Grant, Item]:
+    granted = unpack(Holder.join(record.holders).granted)
+    selected = {}
+    for grant, head in grants.items():
+        if grant in granted or (not grant.part and grant.identity in record.declared.get(grant.kind, ())):
+            selected[grant] = head
+    return selected
 
 
 def _explain_loss(earlier: Inputs, now: Inputs, files: Sequence[str]) -> str | None:

@@ -331,6 +331,46 @@ def test_named_inventory_is_the_same_at_any_path(office):
     assert office.roles() == []
 
 
+def test_record_of_an_earlier_name_keeps_no_grant_in_silence(office):
+    office.run_site(access(ADMIN, pve_inventory_name="old"))
+    office.site(access(ADMIN, pve_inventory_name="new"))
+    assert office.warned == ""
+    assert f"{office.record} declares it" in office.refusal(access(pve_inventory_name="new"))
+    office.record.unlink()
+    office.run_site(access(pve_inventory_name="new"))
+    assert office.roles() == []
+
+
+def test_grant_that_leaves_with_the_name_is_named(office):
+    office.run_site(access(ADMIN, pve_inventory_name="old"))
+    assert office.site(access(pve_inventory_name="new")) == []
+    assert re.search("under the name `old`.*: acl / alice@pve Administrator", office.warned)
+
+
+@pytest.mark.parametrize("obstacle", ["tags", "failure"])
+def test_item_that_no_run_has_reached_is_not_withdrawn(office, obstacle):
+    office.run_site(access())
+    office.call("PUT", "/access/acl", path="/", users="alice@pve", roles="Administrator")
+    if obstacle == "tags":
+        office.run_site(access(ADMIN), only=["guest"])
+    else:
+        assert office.attempt(access(ADMIN, pve_access_roles=[{"roleid": "PVEReserved"}]))["failed"]
+    assert (office.run_site(access()), office.roles()) == ([], ["alice@pve Administrator"])
+
+
+def test_grant_of_a_run_that_has_failed_later_is_withdrawn(office):
+    assert office.attempt(access(ADMIN, **firewall("cluster", {**HTTP, "source": "+unknown"})), only=TAGS)["failed"]
+    assert office.roles() == ["alice@pve Administrator"]
+    office.run_site(access(AUDITOR))
+    assert office.roles() == ["alice@pve PVEAuditor"]
+
+
+def test_token_is_withdrawn_after_its_permissions(office):
+    office.run_site(access({**ADMIN, "ugid": TOKEN["tokenid"]}, users=[BOB], pve_access_tokens=[TOKEN]))
+    assert len(office.run_site(access(users=[BOB], pve_access_tokens=[]))) == 2
+    assert TOKEN["tokenid"] not in (office.pve / "user.cfg").read_text()
+
+
 def test_what_another_inventory_declares_stays(staffed):
     staffed.run_site(access(ADMIN, pve_inventory_name="other", ansible_inventory_sources=["/other"]))
     assert staffed.site(access()) == []
