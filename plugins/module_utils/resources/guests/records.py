@@ -56,6 +56,9 @@ class Records:
             return {}
 
     def write(self, name: str, data: dict[str, Any]) -> None:
+        """Do nothing without the cluster file system, whose mount point has to stay empty."""
+        if not self.available:
+            return
         # a file of a later release stays
         self.read(name)
         file = self.machine.path(self.path(name))

@@ -5,6 +5,7 @@
 """A secret that changes in the inventory is applied, and one that does not change is not written."""
 
 import json
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
@@ -220,3 +221,9 @@ def test_another_encryption_key_is_refused(team, key):
 def test_secret_of_a_storage_is_read_from_its_file(team, kind, option, file, stored):
     team.write(f"priv/{file}", stored.format(OLD))
     assert Storage.field(option).stored.read(Machine(team.root), "far", {"type": kind}).strip() == OLD
+
+
+def test_no_record_is_written_into_the_empty_mount_point(tmp_path, monkeypatch):
+    monkeypatch.setattr(records, "Machine", lambda: Machine(tmp_path))
+    records.Records(SimpleNamespace(host=None, installed=True), "secrets").write("vm", {"applied": {}})
+    assert list(tmp_path.iterdir()) == []
