@@ -24,6 +24,7 @@ from ..checks.clones import check_route
 from ..options import notes
 from ..options.definition import Values
 from ..options.tags import select_own_tags
+from ..planning import mount_backups
 from ..planning.clone_route import CloneRoute
 from ..reading.settings import parse_guest
 from . import lock_timeouts
@@ -39,7 +40,9 @@ def create_clone(session: Session, change: Change) -> None:
     config = view.read_config(source, current=True)
     route = _plan_route(session, view, source, config, wanted)
     refuse([finding.inside(change.where) for finding in check_route(route)])
-    parameters = _choose_parameters(route, config.settings.get("description"))
+    source_values = parse_guest(session.definition, source.vmid, config.settings).values
+    has_backup_gaps = bool(mount_backups.list_undecided(source_values))
+    parameters = _choose_parameters(route, config.settings.get("description"), has_backup_gaps=has_backup_gaps)
     if config.settings.get("lock") == BACKUP_LOCK:
         await_backup(api, source)
     api.post(f"{source.path}/clone", newid=change.key, **parameters)
@@ -49,7 +52,7 @@ def create_clone(session: Session, change: Change) -> None:
         write_text(api, clone, "tags", ";".join(select_own_tags(TAGS.read(tags))))
 
 
-def _choose_parameters(route: CloneRoute, source_notes: str | None) -> Values:
+def _choose_parameters(route: CloneRoute, source_notes: str | None, *, has_backup_gaps: bool) -> Values:
     wanted = route.wanted
     parameters: Values = {route.kind.name_setting: wanted.name or None, "full": wanted.full}
     parameters.update(storage=route.first_storage, pool=wanted.pool or None)
@@ -61,7 +64,7 @@ def _choose_parameters(route: CloneRoute, source_notes: str | None) -> Values:
         parameters["target"] = wanted.node or None
     if route.takes_detour or route.is_scattered:
         parameters["description"] = notes.mark_in_transit(source_notes, wanted.name)
-    elif wanted.create_only or wanted.cipassword:
+    elif wanted.create_only or wanted.cipassword or has_backup_gaps:
         parameters["description"] = notes.mark_unfinished(source_notes, wanted.name)
     return parameters
 
