@@ -183,7 +183,8 @@ class Planner:
     def leftover(self, item: Wanted, before: Present | None, present: Present | None) -> str | None:
         """What is still to do after everything was done.
 
-        Secrets that are always written do not count, and neither does what Proxmox has filled in for an omitted option.
+        These do not count: secrets that are always written, what Proxmox has filled in for an omitted option, and members that
+        somebody else has added meanwhile.
         """
         try:
             change = self.item(replace(item, always=False), present)
@@ -192,7 +193,13 @@ class Planner:
         names = {*change.to_set, *change.to_unset} if change else set()
         if change is None or not names:
             return change.action if change else None
-        known = {*item.values, *(before.values if before else ())}
+        earlier = before.values if before else {}
+        known = {*item.values, *earlier}
+        for members in self.resource.member_lists:
+            existing = members.read_names(present.values if present else {})
+            newcomers = existing - members.read_names(earlier) - members.read_names(item.values)
+            if newcomers and existing - newcomers == members.read_names(item.values):
+                known.discard(members.option)
         fields = [one for one in map(self.resource.field, names) if one.option in known]
         return None if all(one.once for one in fields) else ", ".join(sorted(one.option for one in fields))
 

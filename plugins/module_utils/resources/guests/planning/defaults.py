@@ -41,7 +41,8 @@ def _fill_in_vm(values: Values, present: Values | None) -> Values:
     if present is None:
         return {**NEW_VM, **values}
     machine = str(present.get("machine"))
-    if get_text(present, "ostype").startswith("w") and values.get("machine") == _MACHINE_VERSION.sub(r"\1", machine):
+    is_windows = get_text({**present, **values}, "ostype").startswith("w")
+    if is_windows and values.get("machine") == _MACHINE_VERSION.sub(r"\1", machine):
         values["machine"] = machine
     if values.get("vmgenid") == "1" and present.get("vmgenid", "0") != "0":
         values["vmgenid"] = present["vmgenid"]
