@@ -1665,6 +1665,9 @@
       pve1, pve2, pve3: pve_access_acls[/ admins Opera].roleid: no role `Opera`
     - >-
       pve1, pve2, pve3: pve_access_acls[/ admins Opera].ugid: no group `admins`
+  warnings:
+    - >-
+      pve1, pve2, pve3: pve_access_tokens[bob@pve!x1]: bob@pve!x1 has no permissions. Grant it a role, or set privsep: false
 - name: names that no list has, and the cluster perhaps
   set:
     pve.pve_access_groups: []

@@ -57,7 +57,7 @@ class Bench:
         return command_line.main(list(arguments or ["--iso=pve.iso"]))
 
     def calls(self) -> list[str]:
-        return (self.directory / "calls").read_text().split()
+        return (self.directory / "calls").read_text().splitlines()
 
 
 @pytest.fixture(name="bench", autouse=True)

@@ -28,9 +28,10 @@ def test_one_subscription_key_for_several_nodes(validate):
 @pytest.mark.parametrize(
     ("realm", "said"),
     [
-        (LDAP, "unencrypted"),
-        (ACTIVE_DIRECTORY | {"verify": True}, "unencrypted"),
-        (LDAP | {"mode": "ldaps"}, "without verify"),
+        (LDAP, None),
+        (LDAP | {"mode": "ldap"}, "unencrypted"),
+        (ACTIVE_DIRECTORY | {"mode": "ldap", "verify": True}, "unencrypted"),
+        (LDAP | {"verify": False}, "without verify"),
         (LDAP | {"mode": "ldap+starttls", "verify": "no"}, "without verify"),
         (LDAP | {"mode": "ldap+starttls", "verify": "yes"}, None),
         (LDAP | {"state": "absent"}, None),
@@ -43,7 +44,7 @@ def test_a_directory_without_verified_tls(validate, realm, said):
 
 def test_the_same_on_backup_servers(tmp_path):
     servers = {"pbs1": {"ansible_host": "192.0.2.31"}, "pbs2": {"ansible_host": "192.0.2.32"}}
-    variables = {"pbs_server_realms": [LDAP], "pbs_server_subscription_key": "pbsb-0123456789"}
+    variables = {"pbs_server_realms": [LDAP | {"mode": "ldap"}], "pbs_server_subscription_key": "pbsb-0123456789"}
     groups = {"pve": {"hosts": {"oak1": {"ansible_host": "192.0.2.11"}}}, "pbs": {"hosts": servers, "vars": variables}}
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump(groups))
     found = {(one.host, one.design) for one in judge(tmp_path / "hosts.yml").findings if one.design}

@@ -103,3 +103,10 @@ def run_module(
             fake.finished()
         return {**left.result, "warnings": warnings}
     raise AssertionError("the module never ended")
+
+
+def is_unapplied(result: dict[str, Any]) -> bool:
+    """Whether a module has noticed that a fake has not stored what it was given. Nothing else may fail it."""
+    if result["failed"]:
+        assert all("still differs after the change" in line for line in result["msg"].splitlines()), result["msg"]
+    return bool(result["failed"])

@@ -16,6 +16,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import re
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.pools import CephPool
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_pool
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import Then
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import is_unapplied
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.ceph_tables import World, started, task
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_storage_table import RELEASES, schema
 
@@ -177,7 +178,7 @@ def test_merged(monkeypatch: Any, before: Any, item: Any, writes: Any, check: bo
         calls.append(STORAGES)
     here = world(calls, before)
     result = here.run(monkeypatch, check, config=[item])
-    assert not result["failed"], result["msg"]
+    assert is_unapplied(result) is bool(writes and not check)
     assert result["changed"] is bool(writes)
     assert here.writes == []
 

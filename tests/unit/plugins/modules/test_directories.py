@@ -19,7 +19,7 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_resources import run
 
-LDAP = "ldap: staff\n\tbase_dn dc=example,dc=org\n\tserver1 192.0.2.30\n\tuser_attr uid\n\n"
+LDAP = "ldap: staff\n\tbase_dn dc=example,dc=org\n\tserver1 192.0.2.30\n\tuser_attr uid\n\tmode ldaps\n\tverify 1\n\n"
 OPENID = "openid: staff\n\tclient-id pve\n\tissuer-url https://sso.example.org\n\tgroups-claim groups\n\tgroups-overwrite 1\n"
 CREATING = OPENID + "\tautocreate 1\n\tgroups-autocreate 1\n"
 JOB = "realm-sync: nightly\n\tschedule daily\n\trealm staff\n\tscope both\n\tremove-vanished acl;entry\n\n"

@@ -88,8 +88,11 @@ def test_interface_that_proxmox_drops_from_a_group_does_not_stop_an_edit(site):
     variables, (note,) = site.adopt()
     assert "parameter -i not allowed" in note
     variables["pve_firewall_groups"][0]["rules"] = [WEB]
-    assert not site.batch(options(variables))["failed"]
+    # With that write, the unlisted rule becomes one that the module understands
+    assert "still differs after the change" in site.batch(options(variables))["msg"]
     assert [(method, form["macro"]) for method, _path, form in site.writes] == [("POST", "Web")]
+    assert not site.batch(options(variables))["failed"]
+    assert "DROP" not in site.read(CLUSTER)
 
 
 @pytest.mark.parametrize("file", [CLUSTER, GUEST])

@@ -96,6 +96,9 @@ def test_generated_guests_survive_gathering_and_an_edit(node, resource, option, 
         expected = r"'100': (\w+\.bps(_rd|_wr)?(, )?)+: not supported|the content of"
         assert [one for one in notes if not re.search(expected, one)] == [], seed
         assert node.attempt(item, state="replaced").get("changes") == [], seed
+        # gathered as a default for new containers only
+        if item.pop("create_only", None):
+            del item[option][slot]["backup"]
         backup = item[option][slot]["backup"] = not item[option][slot].get("backup")
         assert node.attempt(item).get("msg") is None, seed
         ((_, _, form),) = node.writes

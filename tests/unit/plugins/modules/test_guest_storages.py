@@ -109,6 +109,11 @@ def test_modules_and_standin_agree_with_proxmox(site, chain):
             assert step["error"] in failure(site, *step["call"])
         elif step["module"] == "guest_rollback":
             assert run(site, step["module"], **step["args"])["changed"]
+        elif chain == "lxc local-zfs" and "move_volumes" in str(step["args"]):
+            # Proxmox allows it, and then fails to replicate
+            assert "replication job 113-0 will fail" in refusal(site, step["module"], **step["args"])
+            site.write("replication.cfg", "")
+            assert applied(site, step["module"], **step["args"])
         else:
             assert bool(applied(site, step["module"], **step["args"])) == (step["result"] == "changed"), step
 

@@ -163,10 +163,9 @@ def test_there_and_back(cluster: Cluster, port: int, tmp_path: Path) -> None:
 
     verdict = judge(tmp_path / "inventory", arguments=["--skip-tags=cluster"])
     assert verdict.errors == []
-    # this cluster has LDAP without TLS, and HA guests on local disks
+    # this cluster has HA guests on local disks
     warned = [one.split(": ")[1] for one in verdict.warnings]
     assert warned == [
-        "pve_access_realms[corp]",
         "pve_ha_guests[ct:102]",
         "pve_ha_guests[vm:101]",
     ]

@@ -224,7 +224,8 @@ def test_headers_are_never_shown(tmp_path: Path, monkeypatch: Any, request: Any)
 
 def test_secrets_by_name(api: StandIn) -> None:
     good(api, NotificationTarget, [{**HOOK, "secret": {"one": "1", "two": "2"}}])
-    assert not good(api, NotificationTarget, [{**HOOK, "secret": {"one": "other", "two": "2"}}])["changed"]
+    other = {**HOOK, "secret": {"one": "other", "two": "2"}, "update_password": "on_create"}
+    assert not good(api, NotificationTarget, [other])["changed"]
     assert good(api, NotificationTarget, [{**HOOK, "secret": {"one": "1"}}])["changed"]
     assert not good(api, NotificationTarget, [{**HOOK, "secret": {"one": "1"}}])["changed"]
     assert good(api, NotificationTarget, [{**HOOK, "secret": {"one": "x"}, "update_password": "always"}])["changed"]

@@ -43,6 +43,7 @@ snippet     pve2  -          pve1!  pve3!  no       pve2    pve2   pve2     pve1
 taken_VLAN  pve2  -          -      pve3!  no       pve2    pve2   -        -           pve2     -
 CPU         -     -          -      pve3!  no       pve2    pve2   -        -           pve1     -
 memory      pve2  -          pve1!  pve3!  pve1!    pve2    pve2   pve2     pve1!       pve2     pve2
+backup_job  -     -          -      pve3!  no       pve2    pve2   -        -           -        -
 made_up     pve2  -          -      pve3!  no       -       pve2   -        -           pve2     -
 """
 HEAD, *ROWS = (line.split() for line in TABLE.strip().splitlines())
@@ -176,6 +177,13 @@ def memory(rack):
     rack.add_vm(101, "web", "nas")
     rack.rows["pve1"] = {"maxmem": 32 << 20, "mem": 0}
     return Situation("pve1 lacks the memory")
+
+
+def backup_job(rack):
+    rack.add_vm(101, "web", "nas")
+    job = "vzdump: on-{0}\n\tschedule daily\n\tvmid 101\n\tnode {0}\n\tstorage nas\n\n"
+    rack.write("jobs.cfg", job.format("pve2") + job.format("pve3"))
+    return Situation("would not back up the guest on pve1")
 
 
 def made_up(rack):

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import is_unapplied
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import contract
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.newer_ceph import CASES, Site, Way
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.newer_proxmox import VALUE
@@ -32,6 +33,13 @@ def quiet(result: dict[str, Any]) -> dict[str, Any]:
     return result
 
 
+def list_writes(result: dict[str, Any]) -> list[Any]:
+    """The fake only keeps the users of the gateway."""
+    assert is_unapplied(result) or "display_name" in result["after"][0]
+    assert VALUE not in json.dumps(result)
+    return result["writes"]
+
+
 def without(items: Any, name: str) -> Any:
     if isinstance(items, dict):
         return {key: value for key, value in items.items() if key != name}
@@ -43,7 +51,7 @@ def assert_left_out(site: Callable[[], Site], module: str, name: str, change: Ca
     variable, edit = contract.table(module).variable, [CASES[module].edit(name)]
     plain = site()
     whole, items = plain.inventory(), quiet(plain.module(module, state="gathered"))["gathered"]
-    writes = quiet(plain.module(module, config=edit))["writes"]
+    writes = list_writes(plain.module(module, config=edit))
     assert whole.notes == []
     assert writes
 
@@ -56,7 +64,7 @@ def assert_left_out(site: Callable[[], Site], module: str, name: str, change: Ca
     assert gathered["gathered"] == without(items, name)
     assert any(name in text for text in gathered["warnings"])
     assert quiet(newer.module(module, config=gathered["gathered"], state="overridden"))["writes"] == []
-    assert quiet(newer.module(module, config=edit))["writes"] == writes
+    assert list_writes(newer.module(module, config=edit)) == writes
 
 
 @pytest.mark.parametrize(("module", "part", "way", "seed"), WAYS)

@@ -11,6 +11,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import re
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.node_files import NodeFiles
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn.objects import TABLES
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import is_unapplied
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     contract,
     newer_ceph,
@@ -88,6 +89,13 @@ def assert_quiet(result):
     assert VALUE not in json.dumps(result)
 
 
+def assert_written(result, newer):
+    """The fake also changes the rules and the choices that were just written, which the module has to notice."""
+    if is_unapplied(result):
+        assert newer.way == "value" or "still differs after the change: rules." in result["msg"], result["msg"]
+    assert VALUE not in json.dumps(result)
+
+
 def unrelated(case: Case, newer):
     """The edit of the first item, but for removals of what is unknown now. Those of fabrics remove whole entries."""
     named = {name.replace("-", "_") for name in newer.changed}
@@ -127,7 +135,7 @@ def test_item_keeps_what_is_unknown(name, tmp_path, monkeypatch):
             # an edit would have to name what is unknown
             continue
         edited = subject.start([unrelated(case, newer)])
-        assert_quiet(edited)
+        assert_written(edited, newer)
         assert newer.lost == [], newer.way
         assert not subject.start([unrelated(case, newer)])["changed"], newer.way
         subject.api.send = newer._send
@@ -153,7 +161,7 @@ def test_settings_keep_what_is_unknown(name, state, tmp_path, monkeypatch):
         assert any(WORD in text for text in found["warnings"])
         assert not api.module(resource, config=found["gathered"], state=state)["changed"]
         edited = api.module(resource, config=edit, state=state)
-        assert_quiet(edited)
+        assert_written(edited, newer)
         assert edited["changed"]
         assert newer.lost == [], newer.way
     assert len(tried) > 1

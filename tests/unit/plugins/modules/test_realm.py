@@ -101,7 +101,7 @@ def test_the_password_of_a_directory(api: StandIn) -> None:
     item = {**CORP, "bind_dn": "cn=p", "password": "canary-ldap"}
     run(api, item)
     assert api.read("priv/realm/corp.pw") == "canary-ldap"
-    assert not run(api, {**item, "password": "canary-new"})["changed"]
+    assert not run(api, {**item, "password": "canary-new", "update_password": "on_create"})["changed"]
     result = run(api, {**item, "password": "canary-new", "update_password": "always"})
     assert "canary" not in str(result)
     assert api.read("priv/realm/corp.pw") == "canary-new"

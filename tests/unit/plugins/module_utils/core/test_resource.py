@@ -77,7 +77,12 @@ def test_argument_spec() -> None:
         "p": {"type": "str", "no_log": True},
         "state": {"type": "str", "choices": ["present", "absent"]},
         "recreate": {"type": "bool", "default": False},
-        "update_password": {"type": "str", "choices": ["on_create", "always"], "default": "on_create", "no_log": False},
+        "update_password": {
+            "type": "str",
+            "choices": ["on_change", "on_create", "always"],
+            "default": "on_change",
+            "no_log": False,
+        },
     }
 
 

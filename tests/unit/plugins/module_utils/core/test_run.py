@@ -14,7 +14,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Field, Resource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import run as core_run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import is_unapplied, run_module
 
 
 class Pool(Resource):
@@ -72,7 +72,10 @@ def test_states(monkeypatch: Any, state: str, config: list[Any], writes: list[An
     if not check and writes:
         calls += [(*write, None) for write in writes] + [listing(A, B)]
     result = run(monkeypatch, calls, state=state, config=config, check=check)
-    assert not result["failed"], result["msg"]
+    if state == "overridden" and not check:
+        assert not result["failed"], result["msg"]
+    else:
+        assert is_unapplied(result) is bool(writes and not check)
     assert result["changed"] is bool(writes)
 
 

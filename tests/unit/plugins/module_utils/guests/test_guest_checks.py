@@ -324,6 +324,8 @@ def test_every_check_has_a_case():
     tested = {case[0].__name__ for case in CASES} | {"check_route", "check_item", "check_ha_state"}
     # these ask other modules of the same call: test_unfit_sources.py and test_firewall_effect.py
     tested |= {"check_images", "check_firewall"}
+    # this one asks the backup storages: test_lost_guests.py
+    tested.add("check_lost_guests")
     assert {name for name in names if name.startswith("check_")} == tested
 
 
