@@ -29,7 +29,7 @@ from ..lease import losses
 from ..node.machine import Machine
 from ..node.zfs import vdevs
 from ..view.cluster import ClusterView
-from . import btrfs, luns, mount_unit, takeover, zpool, zpool_import, zpool_layout
+from . import btrfs, luns, mount_unit, mounted_layout, takeover, zpool, zpool_import, zpool_layout
 from .file_systems import CONSENTS, DATASTORE_SPEC, STORAGE_SPEC, FileSystem, check, unusable
 from .mount_points import MOUNTS, NODE_MOUNTS
 from .zpool_extension import Attachment, NewVdev
@@ -112,6 +112,8 @@ def plan(
             # an extension changes the layout, and has checked it
             if not any(isinstance(found, (Attachment, NewVdev)) for found in compared):
                 differing += zpool_layout.list_mismatches(disks.machine, one, vdevs(tree))
+        elif one.mounted and not wrong:
+            differing += mounted_layout.list_mismatches(disks, one)
     if not reinstalled:
         findings = [_name_recovery(disks, wanted, finding) for finding in findings]
     findings = [one.inside("config") for one in [*findings, *_other_type(wanted, known or {})]]

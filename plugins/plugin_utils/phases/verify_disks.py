@@ -22,10 +22,15 @@ _FIXED = ("raidlevel", "ashift", "encrypted", "db_device", "wal_device", "osds_p
 _RESULTS_OF_SITE = ("__pve_compared", "__pve_storage_disks", "__pve_ceph_osds", "__pve_backup_server_disks")
 
 
+def _may_mismatch(item: Data) -> bool:
+    is_mounted = item.get("type") in ("ext4", "xfs", "btrfs") or item.get("filesystem") == "xfs"
+    return is_mounted or any(map(item.get, _FIXED))
+
+
 def _select_modules(host: Host, variables: dict[str, str]) -> Data:
     modules = {}
     for module, variable in variables.items():
-        if items := [item for item in host.values.get(variable, ()) if any(map(item.get, _FIXED))]:
+        if items := [item for item in host.values.get(variable, ()) if _may_mismatch(item)]:
             modules[module] = {"config": items, **mismatches.WARN}
     return modules
 

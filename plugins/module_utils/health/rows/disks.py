@@ -203,7 +203,7 @@ def zfs(reading: ZfsPool, context: Context) -> Faults:
 @ROWS.add(
     f"{MISMATCH}/{{node}}/{{name}}/{{option}}",
     Mismatch,
-    title="A ZFS pool or an OSD lacks a setting of the inventory that only its creation can apply",
+    title="A pool, file system or OSD lacks a setting of the inventory that only its creation can apply",
     advice="Correct the inventory, or replace the pool or OSD",
     left_out={
         Consumer.WATCH: "The monitor does not know the inventory",

@@ -51,6 +51,7 @@ def test_verification_fails_unless_it_ends_a_recovery(run, fails):
     [
         (LOCAL, True),
         ({"pve_storage_local": [POOL]}, False),
+        ({"pve_storage_local": [{**POOL, "type": "xfs"}]}, True),
         ({**LOCAL, "__pve_site": True}, False),
         ({**LOCAL, "__pve_upgraded": True}, False),
     ],
