@@ -9,6 +9,7 @@ from __future__ import annotations
 from .access.pool_run import PoolModule
 from .access.syncing import RealmModule
 from .all import RESOURCES
+from .firewall.guest_run import GuestFirewallModule
 from .guests.image_files.run import ImageModule
 from .guests.run import GuestModule
 from .ha.expansion import Expansion
@@ -19,6 +20,7 @@ from .storage_run import StorageModule
 __all__ = [
     "RESOURCES",
     "Expansion",
+    "GuestFirewallModule",
     "GuestModule",
     "ImageModule",
     "PoolModule",
