@@ -249,6 +249,8 @@ class Run:
             changes = self.review(changes)
         after = self.predict(changes, present)
         if changes and not self.module.check_mode:
+            if self.secrets:
+                self.secrets.announce(changes)
             self._apply(wanted, changes)
             after = self._read()
             if self.secrets:

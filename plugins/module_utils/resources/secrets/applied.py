@@ -29,6 +29,8 @@ from ..guests.records import Records
 
 # Several times the cost of the SHA-256 crypt hashes that Proxmox keeps in the same directory
 _ROUNDS = 50_000
+# In place of a digest
+_UNKNOWN = ""
 _SERVER_CONFIG = "/etc/proxmox-backup"
 Row = Mapping[str, Any]
 # From the identifier of an item and its row in the API, the stored text. None: no secret is set.
@@ -88,7 +90,7 @@ def _has_hash(password: str, hashed: str) -> bool:
 
 
 class AppliedSecrets:
-    """Those of one module. Nothing is written before C(save)."""
+    """Those of one module. Only C(announce) and C(save) write."""
 
     def __init__(self, resource: Resource, api: Api, warn: Callable[[str], None]) -> None:
         self._resource, self._api, self._warn = resource, api, warn
@@ -102,7 +104,7 @@ class AppliedSecrets:
 
     def has(self, secret: Field, present: Present) -> bool:
         """Return whether a value was recorded."""
-        return self._name(secret, present) in self._data["applied"]
+        return self._name(secret, present.key) in self._data["applied"]
 
     def is_set(self, secret: Field, present: Present) -> bool:
         return self._record.available and self._read(secret, present) is not None
@@ -114,7 +116,7 @@ class AppliedSecrets:
         text, stored = place.encode(value), self._read(secret, present)
         if stored is not None and stored.strip() == text.strip():
             return False
-        recorded = self._data["applied"].get(self._name(secret, present))
+        recorded = self._data["applied"].get(self._name(secret, present.key))
         if recorded == self._digest(place, text, stored):
             return False
         if place.hashed and stored and _has_hash(text, stored):
@@ -137,10 +139,10 @@ class AppliedSecrets:
         place: Place = secret.stored
         return place.read(self._record.machine, self._resource.place(present.key)[1], present.raw)
 
-    def _name(self, secret: Field, present: Present) -> str:
+    def _name(self, secret: Field, identity: str) -> str:
         """Each node has its own Linux accounts."""
-        is_local = present.key.endswith("@pam") and not self._api.host
-        return f"{present.key} {secret.option}" + (f" {self._api.client.node}" if is_local else "")
+        is_local = identity.endswith("@pam") and not self._api.host
+        return f"{identity} {secret.option}" + (f" {self._api.client.node}" if is_local else "")
 
     def _digest(self, place: Place, text: str, stored: str | None) -> str:
         """It covers the stored text, so that a change by hand is drift."""
@@ -151,8 +153,17 @@ class AppliedSecrets:
         place: Place = secret.stored
         text, stored = place.encode(value), self._read(secret, present)
         if stored is None or stored.strip() != text.strip():
-            self._data["applied"][self._name(secret, present)] = self._digest(place, text, stored)
+            self._data["applied"][self._name(secret, present.key)] = self._digest(place, text, stored)
             self._is_changed = True
+
+    def announce(self, changes: Iterable[Change]) -> None:
+        """Save that these secrets are about to change, or what a killed run has written would pass for its owner's choice."""
+        for change in changes if self._record.available else ():
+            for secret in map(self._resource.field, change.to_set):
+                if secret.stored and (secret.stored.personal or self._api.host):
+                    self._data["applied"][self._name(secret, change.key)] = _UNKNOWN
+                    self._is_changed = True
+        self.save()
 
     def note(self, changes: Iterable[Change], after: Mapping[str, Present]) -> None:
         """Remember the secrets that these changes have written, and forget those of removed items."""

@@ -8,6 +8,12 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import run as tracker
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Clone
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_changed_secrets import (
+    NEW,
+    OLD,
+    alice,
+    logs_in,
+)
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_withdrawal import ADMIN, Office, access
 
 
@@ -39,6 +45,15 @@ def test_grant_of_a_killed_run_is_withdrawn(office):
     assert office.roles() == ["alice@pve Administrator"]
     office.site(access())
     assert office.roles() == []
+
+
+@pytest.mark.parametrize("earlier", [{"pve_access_users": []}, alice(NEW)], ids=["created", "changed"])
+def test_password_of_a_killed_run_is_replaced(office, earlier):
+    office.site(earlier)
+    run_and_kill(office, alice(OLD))
+    assert logs_in(OLD)
+    office.site(alice(NEW))
+    assert (logs_in(OLD), logs_in(NEW)) == (False, True)
 
 
 def test_check_mode_records_nothing(office):
