@@ -4,7 +4,7 @@ import time
 
 from .clock import CLOCK
 from .collection import load
-from .inventory import LISTINGS, SECRET, is_absent, list_items, split_words
+from .inventory import LISTINGS, SECRET, SECRETS, is_absent, list_items, split_words
 from .world import IMAGE, SNIPPET, TEMPLATE
 
 _KINDS = load("module_utils.core.kinds")
@@ -39,6 +39,7 @@ class Author:
         choices = [self.add_guest] * 2 + [self.change_guest] * 4 + [self.remove_guest, self.rebuild_guest]
         choices += [self.add_ha, self.add_replication] * 2 + [self.add_placement, self.add_backup_job, self.add_pool]
         access = [self.add_user, self.add_group, self.add_acl, self.add_token, self.add_role, self.add_ipset]
+        access += [self.add_rule, self.edit_rule, self.edit_acl, self.edit_role, self.edit_groups, self.edit_secret]
         choices += [*access, self.add_alias, self.add_storage] * (3 if focus == "access" else 1)
         choices += [self.change_option, self.remove_item] * 3 + [self.change_state]
         return self.random.choice(choices)()
@@ -176,7 +177,7 @@ class Author:
     def add_user(self):
         group = self.add_group()
         groups = self.some({group[0]["set"]["groupid"], *self.names("pve_access_groups")})
-        password = {"password": SECRET} if self.chance(0.3) else {}
+        password = {"password": SECRET} if self.chance(0.6) else {}
         return [*group, _set("pve_access_users", userid=self.pick(["one@pve", "two@pve"]), groups=groups, **password)]
 
     def add_token(self):
@@ -200,6 +201,36 @@ class Author:
     def add_ipset(self):
         members = [{"cidr": network} for network in self.some(_NETWORKS)]
         return [_set("pve_firewall_ipsets", name=self.pick(["trusted", "partners"]), members=members)]
+
+    def add_rule(self):
+        rule = {"type": "in", "action": "ACCEPT", "proto": "tcp", "dport": self.pick(["80", "443", "9100"])}
+        return [_set("pve_firewall_rules", **rule, source=self.pick(_NETWORKS))]
+
+    def _edit_identifier(self, variable, **settings):
+        item = self.pick(self.declared(variable))
+        self.story.require(LISTINGS[variable].identify({**item, **settings}) not in self.names(variable))
+        return [{**_set(variable, **{**item, **settings}), "instead_of": _identity(variable, item)}]
+
+    def edit_rule(self):
+        changes = [{"action": "DROP"}, {"action": "ACCEPT"}, {"source": self.pick(_NETWORKS)}, {"dport": "8443"}]
+        return self._edit_identifier("pve_firewall_rules", **self.pick(changes))
+
+    def edit_acl(self):
+        return self._edit_identifier("pve_access_acls", roleid=self.pick(["PVEAuditor", "PVEAdmin", "PVEVMUser"]))
+
+    def edit_role(self):
+        self.pick(self.declared("pve_access_roles"))
+        return self.add_role()
+
+    def edit_groups(self):
+        userid, groups = self.pick(self.names("pve_access_users")), self.names("pve_access_groups")
+        return [_set("pve_access_users", userid=userid, groups=[group for group in groups if self.chance(0.5)])]
+
+    def edit_secret(self):
+        secret = self.pick(SECRETS)
+        users = [_set("pve_access_users", userid=name, password=secret) for name in self.names("pve_access_users")]
+        vms = [item for item in self.declared("pve_guests") if item["kind"] == "vm" and not item.get("template")]
+        return [self.pick([*users, *users, *(_set("pve_guests", vmid=vm["vmid"], cipassword=secret) for vm in vms)])]
 
     def add_alias(self):
         return [_set("pve_firewall_aliases", name="branch", cidr=self.pick(_NETWORKS))]
@@ -230,6 +261,8 @@ class Author:
         variable, (_word, name), item = self.pick(list(list_items(self.variables)))
         if variable == "pve_guests" or is_absent(item) or self.chance(0.25):
             return [{"variable": variable, "delete": _identity(variable, item)}]
+        if variable == "pve_firewall_rules":
+            return [_set(variable, **item, state="absent")]
         references = self._delete_references(item, name) if variable.startswith("pve_access") else []
         return [_set(variable, **_identity(variable, item), state="absent"), *references]
 

@@ -68,7 +68,11 @@ def _draw_edits(story):
             apply_edit(variables, one)
             edits.append(one)
     if is_empty and story.focus == "access":
-        edits += [*author.add_group(), *author.add_user(), *author.add_ipset(), *author.add_pool()]
+        edits += [*author.add_group(), *author.add_ipset(), *author.add_pool()]
+        for add in (author.add_user, author.add_rule, author.add_acl, author.add_token):
+            for one in add():
+                apply_edit(variables, one)
+                edits.append(one)
     return {"edits": edits, "commit": story.random.random() < 0.8}
 
 
@@ -266,6 +270,8 @@ def _draw_change(story):
         lambda: ("PUT", f"/access/users/{any_of('user')}", {"comment": "by hand", "enable": 1}),
         lambda: ("PUT", "/access/acl", {"path": "/storage", "users": any_of("user"), "roles": "PVEAuditor"}),
         lambda: ("POST", f"/cluster/firewall/ipset/{any_of('ipset')}", {"cidr": "198.18.0.0/15"}),
+        lambda: ("POST", "/cluster/firewall/rules", {"type": "in", "action": "ACCEPT", "macro": "Ping", "enable": 1}),
+        lambda: ("PUT", "/access/password", {"userid": any_of("user"), "password": "chosen by its owner"}),
         lambda: ("PUT", f"/pools/{any_of('pool')}", {"vms": any_of("guest")}),
         lambda: ("PUT", config(), story.pick([{"memory": 768}, {"description": "by hand"}])),
         lambda: (

@@ -37,6 +37,7 @@ LISTINGS = {
     "pve_access_pools": Listing("pool", "poolid", "pve_access_state", "pool"),
     "pve_firewall_ipsets": Listing("ipset", "name", "pve_firewall_state", "firewall_ipset"),
     "pve_firewall_aliases": Listing("alias", "name", "pve_firewall_state", "firewall_alias"),
+    "pve_firewall_rules": Listing("firewall_rule", "action dport source", "pve_firewall_state"),
     "pve_ha_guests": Listing("ha", "sid", "pve_ha_state", "ha_resource"),
     "pve_ha_placement": Listing("rule", "name", "pve_ha_state"),
     "pve_datacenter_replication_jobs": Listing("replication", "id", "pve_datacenter_state", "replication_job"),
@@ -45,6 +46,7 @@ LISTINGS = {
 }
 BASE = {"pve_cluster_name": NAME, "pve_ha_watchdog_check": False, "pve_upgrade_guests": {"*": "interrupt"}}
 SECRET = "correct-horse-battery"
+SECRETS = (SECRET, f"{SECRET}-2", f"{SECRET}: 'ü' $HOME")
 
 
 def list_items(variables):
@@ -64,14 +66,17 @@ def split_words(value):
 
 
 def apply_edit(variables, edit):
-    """An edit sets a C(value), or changes an item: C(set) has its identifier and new settings, C(delete) its identifier."""
+    """An edit sets a C(value), or changes an item: C(set) has its identifier and new settings, C(delete) its identifier.
+
+    C(instead_of): the identifier that the item had before.
+    """
     variable = edit["variable"]
     if "value" in edit:
         variables[variable] = copy.deepcopy(edit["value"])
         return
     identify, items = LISTINGS[variable].identify, variables.setdefault(variable, [])
     given = edit.get("set") or edit["delete"]
-    item = next((one for one in items if identify(one) == identify(given)), None)
+    item = next((one for one in items if identify(one) == identify(edit.get("instead_of", given))), None)
     if "delete" in edit:
         variables[variable] = [one for one in items if one is not item]
     elif item is None:
@@ -83,15 +88,18 @@ def apply_edit(variables, edit):
 def describe_edit(edit):
     if "value" in edit:
         return f"{edit['variable']} is {json.dumps(edit['value'])}"
+    if "instead_of" in edit:
+        return f"{edit['variable']} has {json.dumps(edit['set'])} instead of {json.dumps(edit['instead_of'])}"
     return f"{edit['variable']} {'has' if 'set' in edit else 'loses'} {json.dumps(edit.get('set') or edit['delete'])}"
 
 
 class Checkout:
-    """C(applied): the variables of its last run of site.yml that has succeeded."""
+    """C(applied): the variables of its last run of site.yml that has succeeded. C(runs): those of its commits."""
 
     def __init__(self, directory, origin=None, *, has_git=False):
         self.directory, self.has_git = directory, has_git
         self.variables, self.applied = copy.deepcopy(BASE), copy.deepcopy(BASE)
+        self.runs = []
         directory.mkdir()
         if has_git:
             self._git("init", "--quiet", "--template=")
@@ -119,8 +127,14 @@ class Checkout:
         other.save(commit=True)
         self.variables = copy.deepcopy(other.variables)
         if self.has_git:
+            self.runs = list(other.runs)
             self._git("fetch", "--quiet", "--no-auto-maintenance", str(other.directory), "HEAD")
             self._git("reset", "--quiet", "--hard", "FETCH_HEAD")
+
+    def has_made(self, run, variables):
+        """Return whether the run was one of the inventory that has these variables now."""
+        has_same_name = run.variables.get("pve_inventory_name") == variables.get("pve_inventory_name")
+        return has_same_name and any(run is own for own in self.runs)
 
     def squash(self, other):
         """Make one commit of what the other checkout has, which then starts from that commit."""

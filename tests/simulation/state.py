@@ -20,13 +20,14 @@ LISTS = {
     "pool": ("/pools", "poolid"),
     "ipset": ("/cluster/firewall/ipset", "name"),
     "alias": ("/cluster/firewall/aliases", "name"),
+    "firewall_rule": ("/cluster/firewall/rules", "action dport source"),
     "backup": ("/cluster/backup", "id"),
     "storage": ("/storage", "storage"),
 }
 _LISTED_IN = ("user.cfg", "firewall/cluster.fw", "jobs.cfg", "storage.cfg", "replication.cfg")
 _HA = {"ha": ha.RESOURCES, "rule": ha.RULES, "ha_group": ha.GROUPS}
 # They change without anybody's doing, or only repeat another object
-_IGNORED_KEYS = ("digest", "next-run", "users", "source", "order")
+_IGNORED_KEYS = ("digest", "next-run", "users", "source", "order", "pos")
 # Restores and drills make their copies from here on
 _SPARE_VMID = 9_000_000
 _RANDOM = ("smbios1", "vmgenid", "meta", "cipassword", "description")
@@ -110,6 +111,14 @@ class State:
             for slot, volid in guest.volumes.items():
                 self.slots[vmid, slot] = by_place.get((guest.node, volid)) or by_place.get(("_shared", volid))
 
+    def get_password(self, key):
+        """Return what is stored for a user or a VM, mostly a hash."""
+        if key[0] == "guest":
+            settings = self.objects.get(key, {})
+            return settings.get("pending cipassword", settings.get("cipassword"))
+        found = re.search(rf"(?m)^{key[1].removesuffix('@pve')}:([^:]*)", self.files.get("priv/shadow.cfg", ""))
+        return found and found[1]
+
     def get_stamp(self, vmid, slot):
         volume = self.slots.get((vmid, slot))
         return volume.stamp if volume else ""
@@ -164,7 +173,7 @@ def _read_lists():
     found = {}
     for word, (path, keys) in LISTS.items():
         for row in _get(path):
-            found[word, " ".join(str(row[key]) for key in keys.split())] = row
+            found[word, " ".join(str(row.get(key)) for key in keys.split())] = row
     for (word, name), row in list(found.items()):
         if word == "pool":
             row["vms"] = sorted(_list_pool_members(name))

@@ -195,6 +195,7 @@ class Story:
     def _remember(self, run):
         outcome, changed = run.outcome, bool(run.after.list_changes(run.before))
         self.runs.append(run)
+        self.checkout.runs.append(run)
         self._calm_run = run if run.is_calm else None
         self.verdicts.append({"event": len(self.events) - 1, "playbook": run.playbook, "code": outcome.code})
         self.verdicts[-1] |= {

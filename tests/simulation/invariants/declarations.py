@@ -44,10 +44,8 @@ def declared_holds(story, run):
     """After a run that has succeeded, everything that is declared holds. Nobody has access that was taken away."""
     if not (run.is_site and run.outcome.code == 0 and story.world.is_whole) or "node returns" in run.outcome.struck:
         return
-    # docs/together.md: where it contradicts running, "state wins"
-    overruled = {item["sid"].partition(":")[2] for item in run.variables.get("pve_ha_guests", ()) if "state" in item}
     # docs/drain.md: on a node in maintenance, "the start is skipped with a warning"
-    overruled |= {vmid for vmid, guest in run.after.guests.items() if guest.node in story.list_drained()}
+    overruled = {vmid for vmid, guest in run.after.guests.items() if guest.node in story.list_drained()}
     # roles/pve_guest/README.md: "The role does not start a guest that is locked by a backup or migration."
     overruled |= {vmid for vmid, guest in run.after.guests.items() if "lock" in guest.config}
     for variable, (word, name), item in list_items(run.variables):
@@ -60,9 +58,7 @@ def declared_holds(story, run):
         if not found or is_absent(item):
             continue
         for setting, actual in _list_contradictions(variable, item, found):
-            # docs/variables/pve_ha.md: "Requires Proxmox VE 9.2 or later", and "9.0 or later"
-            is_unknown = setting in ("auto-rebalance", "failback") and story.layout["release"] == "8.4"
-            if not is_unknown and (setting != "running" or name not in overruled):
+            if setting != "running" or name not in overruled:
                 yield f"leaves {setting} of a {word} undone: {name} has {actual}"
         is_new = word == "guest" and name not in run.before.guests and name not in run.after.managed
         if is_new and item.get("node", found["node"]) != found["node"]:
@@ -136,7 +132,7 @@ def _is_withdrawn(story, run, key, values):
         return False
     if key[0] == "user":
         return values.keys() <= {"enable", "groups"}
-    return key[0] in ("acl", "token") and key not in run.after.objects
+    return key[0] in ("acl", "token", "firewall_rule") and key not in run.after.objects
 
 
 @invariant
@@ -153,7 +149,9 @@ def undeclared_stays(story, run):
     causes |= split_words(run.extra.get("pve_recover_remove", ()))
     restored = set(map(str, run.extra.get("pve_restore_guests", ())))
     for (word, name), values in changes.items():
-        is_overridden = run.applies_inventory and _get_state(run.variables, word) == "overridden"
+        # docs/removing.md: "For firewall rules, replaced does the same."
+        exact = ("overridden", "replaced") if word == "firewall_rule" else ("overridden",)
+        is_overridden = run.applies_inventory and _get_state(run.variables, word) in exact
         if (word.replace("ha_group", "rule"), name) in items or is_overridden:
             continue
         if _is_withdrawn(story, run, (word, name), values):

@@ -41,7 +41,9 @@ def run_follows_its_plan(story, run):
             yield f"fails after a plan that has passed: {run.outcome.errors}"
         return
     subjects = [line["subject"] for line in plan.outcome.plan if line["kind"] == "change"]
-    if unplanned := _list_unplanned(run, split_words(subjects)):
+    # they have no names
+    rules = [(line["old"], line["new"]) for line in plan.outcome.plan if "firewall_rule" in line["subject"]]
+    if unplanned := _list_unplanned(run, split_words([subjects, rules])):
         yield f"changes what its plan has not named: {describe_changes(unplanned)}"
     if subjects and not run.outcome.writes:
         yield f"does nothing of its plan: {subjects}"

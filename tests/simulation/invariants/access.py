@@ -1,0 +1,103 @@
+"""What the inventory has granted, it takes back, and the secrets that it has are the ones that work."""
+
+from pvestandin import passwords
+from pvestandin.errors import Failure
+
+from ..inventory import SECRETS, is_absent, list_items
+from .table import invariant
+
+_GRANTS = ("acl", "token", "firewall_rule", "user")
+
+
+def _list_grants(variables):
+    """Return the objects that give access, and the memberships of users."""
+    grants = set()
+    for _variable, (word, name), item in list_items(variables):
+        if word in _GRANTS and not is_absent(item):
+            grants.add((word, name))
+            grants |= {("membership", f"{name} {group}") for group in item.get("groups", ())}
+    return grants
+
+
+def _is_in_effect(state, grant):
+    word, name = grant
+    if word == "membership":
+        user, group = name.split()
+        return _is_in_effect(state, ("user", user)) and group in state.objects["user", user]["groups"]
+    return grant in state.objects and (word != "user" or bool(state.objects[grant]["enable"]))
+
+
+def _is_complete(story, run):
+    return run.is_site and run.outcome.code == 0 and story.world.is_whole and "node returns" not in run.outcome.struck
+
+
+def _is_handed_over(run, grant):
+    word, name = grant
+    handles = " ".join(run.variables.get("pve_untracked", ()))
+    if word == "firewall_rule":
+        return "firewall_rule" in handles
+    return (f"user {name.split()[0]}" if word == "membership" else f"{word} {name}") in handles
+
+
+def _list_owed(story, run):
+    """Return what the runs of this inventory have put into effect, and none of them has taken back or handed over."""
+    owed = set()
+    for past in story.runs:
+        declared = _list_grants(past.variables) if past.applies_inventory else set()
+        if not story.checkout.has_made(past, run.variables):
+            # docs/removing.md: "What other people or other inventories have made stays."
+            owed -= declared
+            continue
+        for grant in declared:
+            if past.outcome.code == 0 or not _is_in_effect(past.before, grant):
+                owed.add(grant)
+        owed = {grant for grant in owed if _is_in_effect(past.after, grant) and not _is_handed_over(past, grant)}
+    return owed
+
+
+@invariant
+def dropped_access_is_withdrawn(story, run):
+    """docs/removing.md: "A run takes back what an earlier run of the same inventory has granted"."""
+    if not _is_complete(story, run):
+        return
+    foreign = [
+        past for past in story.runs if past.applies_inventory and not story.checkout.has_made(past, run.variables)
+    ]
+    # docs/removing.md: "A commit that the checkout lacks has granted it: It stays."
+    kept = _list_grants(run.variables) | (_list_grants(foreign[-1].variables) if foreign else set())
+    for grant in sorted(_list_owed(story, run) - kept):
+        if _is_in_effect(run.after, grant) and not _is_handed_over(run, grant):
+            yield f"keeps a {grant[0]} that it no longer declares: {grant[1]}"
+
+
+def _opens(stored, password):
+    try:
+        passwords.check(password, stored or "")
+    except Failure:
+        return stored == password
+    return True
+
+
+def _may_be_chosen(story, key, option, password):
+    """docs/concepts.md: "A password that its owner has chosen stays until" its value in the inventory has changed."""
+    for past in reversed(story.runs):
+        item = next((item for _variable, other, item in list_items(past.variables) if other == key), {})
+        if past.applies_inventory and past.outcome.code == 0 and option in item:
+            return item[option] == password
+    # "If no run has recorded a value yet and the stored one differs, the run records the value and names the user once."
+    return True
+
+
+@invariant
+def written_secrets_work(story, run):
+    """docs/concepts.md: "A run applies a secret when it differs from the stored one"."""
+    for _variable, key, item in list_items(run.variables) if _is_complete(story, run) else ():
+        option = {"user": "password", "guest": "cipassword"}.get(key[0])
+        if option not in item or is_absent(item):
+            continue
+        stored = run.after.get_password(key)
+        if _opens(stored, item[option]):
+            continue
+        is_of_inventory = any(_opens(stored, secret) for secret in SECRETS)
+        if is_of_inventory or not stored or not _may_be_chosen(story, key, option, item[option]):
+            yield f"leaves the {option} of a {key[0]} unapplied: {key[1]}"
