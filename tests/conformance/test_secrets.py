@@ -55,6 +55,7 @@ HOLD_THEM = {
     "pbs1/etc/proxmox-backup/remote.cfg": "the remote is asked with it, in base64",
     "pbs1/etc/proxmox-backup/acme-plugins.json": "the DNS API is asked with it",
     "pbs1/etc/proxmox-backup/domains.cfg": "client-key is a setting of the realm",
+    "pbs1/etc/proxmox-backup/ldap_passwords.json": "the realm is read with it (src/auth_helpers.rs)",
     "pbs1/etc/proxmox-backup/metricserver.cfg": "sent to the server",
     "pbs1/etc/proxmox-backup/node.cfg": "http-proxy is an option of the server",
     "pbs1/etc/proxmox-backup/notifications-priv.cfg": "sent to the targets",

@@ -8,7 +8,9 @@ argument_specs:
     options:
       pve_accept_confirm:
         type: str
-        description: The name of the cluster, as an extra variable. Setting it enables the C(failure) stage, which takes links down and resets a node.
+        description: >-
+          The name of the cluster, as an extra variable. Setting it enables the C(failure) stage, which takes links down and
+          resets a node.
       pve_accept_with_guests:
         type: bool
         default: false

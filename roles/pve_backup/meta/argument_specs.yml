@@ -114,7 +114,8 @@ argument_specs:
             type: str
             choices: [present, absent]
             default: present
-            description: V(absent) removes the timer and the secrets of the job, and with a guest's last job its permissions. Backups stay.
+            description: >-
+              V(absent) removes the timer and the secrets of the job, and with a guest's last job its permissions. Backups stay.
           guests:
             type: list
             elements: str

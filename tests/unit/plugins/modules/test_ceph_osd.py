@@ -120,7 +120,6 @@ def test_db_and_wal(world: OsdWorld) -> None:
         ({}, {"encrypted": True}),
         ({}, {"db_device": C}),
         ({"db_device": C, "db_size": 2}, {"wal_device": C}),
-        ({"osds_per_device": 2}, {"osds_per_device": 1}),
     ],
 )
 def test_setting_that_an_osd_lacks_fails_after_the_other_changes(world: OsdWorld, created, given) -> None:
@@ -133,6 +132,14 @@ def test_setting_that_an_osd_lacks_fails_after_the_other_changes(world: OsdWorld
     result = world.run(*config, on_mismatch="warn")
     assert [(one["subject"], one["option"]) for one in result["mismatches"]] == [("osd.0", *given)]
     assert [text for text in result["warnings"] if "pve_ceph_osds_remove" in text]
+
+
+def test_more_osds_on_a_disk_than_written_fail(world: OsdWorld) -> None:
+    first, second = world.osd(0), world.osd(1)
+    world.disk("sda", volumes(GROUP, {f"osd-block-{first}": tags(first, 0), f"osd-block-{second}": tags(second, 1)}))
+    result = world.run({"device": A, "osds_per_device": 1})
+    assert (result["failed"], world.writes) == (True, [])
+    assert "has 2 OSDs, but its entry asks for 1" in result["msg"]
 
 
 def test_dbs_share_a_disk_while_there_is_room(world: OsdWorld) -> None:

@@ -93,7 +93,8 @@ def test_ha_waits_for_a_guest_that_is_missing(api, monkeypatch):
     }
     assert "131" in run(api, {"ha": ha}, monkeypatch)["msg"]
     result = run(api, {"ha": {**ha, "missing": "skip"}}, monkeypatch)
-    assert [(path, sent["sid"]) for _method, path, sent in api.writes] == [("/cluster/ha/resources", "vm:110")]
+    written = [(path, sent.get("rule") or sent["sid"]) for _method, path, sent in api.writes]
+    assert written == [("/cluster/ha/resources", "vm:110"), ("/cluster/ha/rules", "auto-pin-vm-110")]
     assert result["warnings"] == [
         "HA resource vm:131 is postponed, because it names the guest 131.",
         "HA rule pair is postponed, because it names the HA resource vm:131.",

@@ -9,6 +9,8 @@ from __future__ import annotations
 import itertools
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import records
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import fixture_api  # noqa: F401
 from pvestandin import migration
@@ -49,7 +51,8 @@ def test_a_turned_job_takes_a_new_schedule(api):
     assert api.writes == [("PUT", "/cluster/replication/110-0", {"schedule": "*/5"})]
 
 
-def test_a_target_that_lost_its_replica_is_a_warning(api):
+def test_a_target_that_lost_its_replica_is_a_warning(api, monkeypatch):
+    monkeypatch.setattr(records, "Machine", lambda: Machine(api.root))
     api.module(ReplicationJob, config=JOBS[:1])
     migrate(api, "pve1", "pve2")
     migrate(api, "pve2", "pve3")
