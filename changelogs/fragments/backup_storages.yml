@@ -11,7 +11,7 @@ breaking_changes:
   - The listed mount points of a container, and all of a new clone, are backed up. To leave one out, set its ``backup`` to false.
   - A ``master_pubkey_file`` that does not exist is refused for a storage without a master key, instead of being ignored. Provide the file.
   - A new S3 datastore that would not read its bucket cannot lose the backups there. Set ``reuse_datastore`` to true or false.
-  - ``move_volumes`` cannot break a guest's replication. Choose a ZFS storage that the target has, or set ``replicate`` to false.
+  - A guest's replication is not broken by ``move_volumes``. Choose a ZFS storage that the target has, or set ``replicate`` to false.
 security_fixes:
   - A guest's token loses its permissions on the backup server with the guest's last file backup job.
 minor_changes:
