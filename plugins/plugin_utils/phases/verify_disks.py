@@ -40,12 +40,13 @@ def ask(host: Host, answering: Sequence[str]) -> Iterator[Call]:
     if not verify_servers.on_request(host) or host.name not in answering:
         return
     asked = {host.name: _select_modules(host, _OF_NODE)}
-    if host.name == next(name for name in answering if name in host.run.play):
+    if host.name == next((name for name in answering if name in host.run.play), None):
         for name in verify_servers.healths(host):
             asked[name] = {**asked.get(name, {}), **_select_modules(host.run.host(name), _OF_SERVER)}
     for name, modules in asked.items():
         if modules:
-            yield Call({"steps": [{"step": "verify", "modules": modules}], "return_warnings": True}, on=name)
+            step = {"step": "verify", "id": "verify.disks", "modules": modules}
+            yield Call({"steps": [step], "return_warnings": True}, on=name)
 
 
 def _list_answers(host: Host, members: Sequence[Host]) -> Iterator[tuple[str, Data]]:

@@ -9,7 +9,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_storage import NodeStorage
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify_disks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hints, verify_disks
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Team
 
 from .test_storage_steps import POOL, calls, host
@@ -65,4 +65,5 @@ def test_comparison_returns_what_its_modules_have_found(tmp_path, monkeypatch):
     monkeypatch.setattr(NodeStorage, "converge", lambda _own, _module: {"changed": False, **FOUND})
     (call,) = verify_disks.ask(host(**LOCAL, ansible_play_hosts=["pve1"]), ["pve1"])
     result = Team(tmp_path, monkeypatch).run_module(planned_changes, **call.arguments)
+    result = hints.with_variables("planned_changes", call.arguments, result)
     assert (result["planned"], result["mismatches"]) == ([], FOUND["mismatches"])
