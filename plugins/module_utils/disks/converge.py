@@ -226,7 +226,14 @@ def _existing(api: Api | None, wanted: Sequence[FileSystem]) -> set[str]:
     """The names of all that the server has, including those that an interrupted run started to create."""
     if api is None:
         return set()
+    # a comparison that finds them all has nothing to wait for
+    if api.only_compares and (names := _list_names(api, wanted)).issuperset(one.name for one in wanted):
+        return names
     api.finish(WORKERS)
+    return _list_names(api, wanted)
+
+
+def _list_names(api: Api, wanted: Sequence[FileSystem]) -> set[str]:
     needed = {one.kind if one.kind in ("zfs", "lvm", "lvmthin") else "directory" for one in wanted}
     return {name for kind in sorted(needed) for name in _names(kind, _rows(api, kind))}
 
@@ -301,6 +308,8 @@ def _converge(module: Options, connect: Callable[[], Client], machine: Machine |
             hint = f"Install it first (role {product.role})."
             raise NotInstalled(f"{product.title} is not installed on this host.", hint=hint)
         api = Api(client) if client.installed else None
+        if api:
+            api.only_compares = module.check_mode
         present = Disks(machine or Machine())
         wanted = [FileSystem.from_config(one, module.params) for one in module.params["config"]]
         known = storages(api, wanted)

@@ -111,18 +111,22 @@ class Pins:
                 nodes -= lacks.unknown.difference(present)
         # Proxmox VE 8 keeps failback with the group
         needs_group = self._has_groups and self._guests[sid].get("failback") is False
-        if nodes == self._state.nodes() and not needs_group:
-            return None
-        return sorted(nodes) or present
+        needs_pin = needs_group or nodes != self._state.nodes()
+        chosen = (sorted(nodes) or present) if needs_pin else None
+        if chosen != present and any(map(self._is_in_doubt, bundle)):
+            return present
+        return chosen
+
+    def _is_in_doubt(self, sid: str) -> bool:
+        """Return whether HA is moving the guest, or has lost it. That costs a call, so it is the last question."""
+        return self._view.ha_status.services.get(sid, HaService()).state in _IN_DOUBT
 
     def _find_lacks(self, sid: str) -> Lacks | None:
         """Return None while nothing tells where the guest can run."""
         if sid not in self._lacks:
             vmid = sid.partition(":")[2]
             guest = self._view.guests.get(vmid)
-            service = self._view.ha_status.services.get(sid, HaService())
-            is_unsettled = service.state in _IN_DOUBT or vmid in self._view.losses.guests
-            if is_unsettled or (guest and (guest.sid != sid or self._view.is_offline(guest.node))):
+            if vmid in self._view.losses.guests or (guest and (guest.sid != sid or self._view.is_offline(guest.node))):
                 self._lacks[sid] = None
             else:
                 self._lacks[sid] = find_lacks(self._state, sid, self._state.items(ReplicationJob))
@@ -142,7 +146,7 @@ class Pins:
             if earlier and earlier.name == rule.name and sid in self._view.ha_resources:
                 known = lacks.select(self._before.list_allowed(sid))
                 reasons = {node: reason for node, reason in reasons.items() if node not in known}
-            if reasons:
+            if reasons and not self._is_in_doubt(sid):
                 suitable = sorted(self._state.nodes() - lacks.disks.keys() - lacks.others.keys())
                 problem = f"HA could put {sid} on a node that does not suit it: {listed(reasons.values())}"
                 hint = f"Add what is missing, or use how: pin with nodes out of {listed(suitable)}"

@@ -82,6 +82,7 @@ class FakeDisks:
 class FakeApi:
     """C(trees): ZFS pools by name, as the API describes them."""
 
+    only_compares = False
     directories: list[str] = field(default_factory=list)
     calls: list[tuple[str, dict[str, Any]]] = field(default_factory=list)
     awaited: list[Any] = field(default_factory=list)

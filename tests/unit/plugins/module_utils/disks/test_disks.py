@@ -87,6 +87,14 @@ def test_what_is_there_is_left_alone_and_a_running_task_is_awaited():
     assert (planned.missing, planned.steps) == ([], [])
 
 
+@pytest.mark.parametrize(("directories", "waits"), [(["store1"], 0), ([], 1)])
+def test_comparison_only_awaits_tasks_if_something_is_missing(directories, waits):
+    api = FakeApi(directories=directories)
+    api.only_compares = True
+    plan(api, FakeDisks(mounted(A, "/mnt/datastore/store1") if directories else disk(A)), wanted(one()))
+    assert len(api.awaited) == waits
+
+
 def test_without_a_server_the_disks_are_looked_at_all_the_same():
     assert len(plan(None, FakeDisks(disk(A)), wanted(one())).missing) == 1
     with pytest.raises(InputError, match=r"ata-A is not empty: /dev/sdb1: mounted on /srv"):
