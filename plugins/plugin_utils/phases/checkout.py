@@ -30,7 +30,7 @@ def ask(host: Host) -> Work:
     requests = []
     if host.name in run.nodes:
         requests.append(tracking.recording(host, tracking.NODE, []))
-        if host.name == next(name for name in run.play if name in run.nodes):
+        if host.name == next((name for name in run.play if name in run.nodes), None):
             requests.append({**tracking.recording(host, tracking.CLUSTER, []), "unapproved": True})
     if host.name in run.servers:
         requests.append(tracking.recording(host, tracking.SERVER, []))

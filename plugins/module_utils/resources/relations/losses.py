@@ -78,8 +78,8 @@ def as_findings(losses: Iterable[Loss], places: Mapping[str, str], *, warning: b
     """Yield a finding for each loss in which a job of C(places) takes part."""
     own = (loss for loss in losses if places.keys() & loss.jobs)
     for loss in add_forecasts(own):
-        place = next(places[job] for job in loss.jobs if job in places)
-        yield Finding(loss.option, loss.problem, loss.hint, warning=warning).inside(place)
+        jobs = [job for job in loss.jobs if job in places]
+        yield Finding(loss.option, loss.problem, loss.hint, warning=warning).inside(places[jobs[0]])
 
 
 def refuse_new(api: Api, changes: Sequence[Change], before: Iterable[Loss], after: Iterable[Loss]) -> Iterator[Finding]:

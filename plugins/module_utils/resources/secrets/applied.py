@@ -34,7 +34,7 @@ _UNKNOWN = ""
 _SERVER_CONFIG = "/etc/proxmox-backup"
 Row = Mapping[str, Any]
 # From the identifier of an item and its row in the API, the stored text. None: no secret is set.
-Read = Callable[[Machine, str, Row], str | None]
+Read = Callable[[Machine, str, Row], "str | None"]
 
 
 @dataclass(frozen=True)

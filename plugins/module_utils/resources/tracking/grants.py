@@ -25,7 +25,7 @@ SSH_KEY = "ssh_key"
 # By kind and part, the identities. Thousands of guests may have the same rules.
 Packed = dict[str, dict[str, list[str]]]
 # The variables from which a list is made, each with the marks of the files that set it. None: it is not defined.
-Inputs = dict[str, list[str] | None]
+Inputs = dict[str, "list[str] | None"]
 
 
 class Grant(NamedTuple):

@@ -32,7 +32,7 @@ def list_grants(resource: Resource, identity: str, values: Item) -> Iterator[tup
     kind = resource.module
     if kind in (*RULE_LISTS, GUEST_FIREWALL):
         for rule in values.get("rules") or ():
-            text, head = cast("OrderedList", resource).entry(rule)
+            text, head = cast(OrderedList, resource).entry(rule)
             yield (Grant(kind, identity, text) if kind == GUEST_FIREWALL else Grant(kind, text)), head
         if isinstance(resource, Deriving):
             yield from resource.list_derived(identity, values)

@@ -12,7 +12,6 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import cast
 
 from ...core.changes import Present, Wanted
 from ...core.findings import Finding
@@ -166,7 +165,7 @@ class Withdrawal:
         for grant, head in find_in_force(resource, present).items():
             if grant not in self._dropped or self._is_accounted(grant, state, items):
                 continue
-            if not (grant.is_derived and cast("Deriving", resource).is_needed(grant.identity, head)):
+            if not (grant.is_derived and isinstance(resource, Deriving) and resource.is_needed(grant.identity, head)):
                 grants[grant] = head
         self._leave_to_others(grants)
         if not grants:
