@@ -56,11 +56,15 @@ class Mover:
         if self._ledger.is_preview:
             self._ledger.changes += [rescue.change(rescue.action) for rescue in due if rescue.action != KEEP]
             self._ledger.changes += [rescue.change("start") for rescue in due if rescue.start]
+            for rescue in rescues:
+                is_staying = rescue.action == STAY and self._outage.view.is_online(rescue.node)
+                if is_staying or (rescue.action == KEEP and not rescue.start):
+                    self._only_hand_over(rescue.guest)
             return
         self._bring_and_start(due)
         for rescue in rescues:
             if rescue.action == STAY and self._outage.view.is_online(rescue.node):
-                self._hand_over(rescue.guest)
+                self._only_hand_over(rescue.guest)
                 if rescue.is_hopeless and rescue.node in self._outage.request.nodes:
                     self._forget_start(rescue.guest)
 
@@ -84,8 +88,10 @@ class Mover:
         try:
             self._bring(rescue)
             rescue.has_arrived = rescue.action != KEEP
-            if not rescue.start:
+            if not rescue.start and rescue.has_arrived:
                 self._hand_over(rescue.guest)
+            elif not rescue.start:
+                self._only_hand_over(rescue.guest)
         except ProxmoxError as error:
             rescue.fail(error)
 
@@ -116,6 +122,12 @@ class Mover:
             despite_lost_answers(partial(ha.give_back, self._api, guest.sid, affected.ha_state))
             with self._ledger.editing():
                 affected.ha_state = ""
+
+    def _only_hand_over(self, guest: Guest) -> None:
+        """For a guest that neither moves nor starts, this is a change of its own."""
+        affected = self._ledger.state.guests.get(guest.vmid)
+        if affected and affected.ha_state:
+            self._ledger.make(wording.item("return", f"{guest.title} to HA"), partial(self._hand_over, guest))
 
     def _bring(self, rescue: Rescue) -> None:
         guest = rescue.guest

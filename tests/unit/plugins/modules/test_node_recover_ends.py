@@ -212,6 +212,7 @@ def test_guest_that_stays_down_in_the_ha_state_error_is_given_back(site):
     result = site.recover()
     assert not result["failed"], result["msg"]
     assert site.record().guests["110"].ha_state == "" and "state started" in site.read("ha/resources.cfg")
+    assert ("return", "VM 110 shop to HA") in [(one["action"], one.get("item")) for one in result["changes"]]
 
 
 def test_recovery_says_that_it_waits_for_the_offline_node_of_a_guest(site):
