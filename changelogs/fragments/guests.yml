@@ -17,6 +17,7 @@ breaking_changes:
     guest's HA ``state``. Remove or correct the key that the message names.
   - Containers - changed ``ssh_keys`` and ``password`` are applied, also in clones. Start the container for that, or set
     ``update_password=on_create`` to keep its login.
+  - Replication - a new job cannot fail for ever because its target lacks the guest's storage. Create the pool there first.
   - Replication - an edited ``target`` is refused, because Proxmox would keep the old one. Add a job with a new ID.
 minor_changes:
   - guest_firewall - rules accept ``state=absent``.

@@ -367,9 +367,10 @@ class ReplicationJob(Resource):
         leaving = {job.id for job in view.jobs if job.leaving}
         targets = {(str(job.vmid), job.target): job.id for job in view.jobs}
         guests, nodes = view.guests, view.nodes
-        yield from eligibility.findings(api, [change for change in made if change.key not in leaving])
+        chosen = {change.key: _choose_new_target(api, change.key, str(change.to_set["target"])) for change in made}
+        yield from eligibility.findings(api, [change for change in made if change.key not in leaving], chosen)
         for change in made:
-            guest, target = guest_of(change.key), _choose_new_target(api, change.key, str(change.to_set["target"]))
+            guest, target = guest_of(change.key), chosen[change.key]
             if change.key in leaving:
                 hint = "Run again when Proxmox has removed it"
                 yield change.finding("", "a job with this ID is still being removed", hint, pending=True)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The guests for which Proxmox refuses a new replication job (create in PVE/API2/ReplicationConfig.pm)."""
+"""The new replication jobs that Proxmox refuses (create in PVE/API2/ReplicationConfig.pm), or that could never run."""
 
 from __future__ import annotations
 
@@ -25,8 +25,11 @@ from .copies import replicated
 _HINT = "Only volumes on ZFS can be replicated"
 
 
-def findings(api: Api, new_jobs: Sequence[Change]) -> Iterator[Finding]:
-    """A guest that the same run has yet to change is only refused for what holds before and after that."""
+def findings(api: Api, new_jobs: Sequence[Change], targets: Mapping[str, str]) -> Iterator[Finding]:
+    """A guest that the same run has yet to change is only refused for what holds before and after that.
+
+    C(targets): those that the jobs get, by ID.
+    """
     if not new_jobs:
         return
     view = ClusterView(api)
@@ -42,6 +45,25 @@ def findings(api: Api, new_jobs: Sequence[Change]) -> Iterator[Finding]:
         for problem in problems[0] if problems else ():
             if problem in problems[-1]:
                 yield change.finding("", *problem)
+        if versions and targets[change.key] in view.nodes and not change.to_set.get("disable"):
+            lasting = {
+                slot: place for slot, place in (versions[0] or {}).items() if place == (versions[-1] or {}).get(slot)
+            }
+            yield from _check_target(api, change, targets[change.key], lasting, storages)
+
+
+def _check_target(
+    api: Api, change: Change, target: str, volumes: Mapping[str, str], storages: Mapping[str, StorageSettings]
+) -> Iterator[Finding]:
+    """Proxmox takes a job whose target lacks a storage, and it then fails each time."""
+    for slot, place in volumes.items():
+        storage = storages.get(place)
+        if not storage or storage.is_shared or storage.breaks_replication or storage.is_defined_for(target):
+            continue
+        if not (api.memory and api.memory.repairs):
+            problem = f"the job would fail, because {target} lacks the storage of {slot} on {place}"
+            hint = f"Create the pool on {target} and add it to nodes of the storage, or choose another target"
+            yield change.finding("target", problem, hint, pending=True)
 
 
 def predict_node(api: Api, vmid: str) -> str:

@@ -129,6 +129,14 @@ def test_a_later_disk_stops_the_replication(api, disk, text):
     assert_warns(api.module(ReplicationJob, config=[{"id": "150-0"}]), text)
 
 
+@pytest.mark.parametrize(("target", "is_refused"), [("pve2", True), ("pve22", False)])
+def test_new_job_to_a_node_without_the_storage_is_refused(api, target, is_refused):
+    api.write("nodes/pve1/qemu-server/150.conf", "scsi0: fast:vm-150-disk-0\n")
+    result = api.module(ReplicationJob, config=[{"id": "150-0", "type": "local", "target": target}])
+    assert (result["failed"], api.writes) == (True, [])
+    assert (f"{target} lacks the storage of scsi0 on fast" in result["msg"]) == is_refused
+
+
 @pytest.mark.parametrize(
     ("network", "text"),
     [
