@@ -65,6 +65,7 @@ class Parent:
             assert code, of_imports
             done = subprocess.CompletedProcess(command, int(code), stdout.read(), of_imports + stderr.read())
         if done.returncode == -signal.SIGALRM:
+            shutil.rmtree(self._local)
             raise subprocess.TimeoutExpired(command, timeout, done.stdout, done.stderr)
         assert list(self._local.iterdir()) == [], "the run has left temporary files, which may hold secrets"
         return done

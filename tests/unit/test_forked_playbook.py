@@ -48,3 +48,5 @@ def test_timeout(tmp_path):
     arguments = ["-i", "localhost,", "--vault-password-file=silent", playbook(tmp_path)]
     with pytest.raises(subprocess.TimeoutExpired):
         forked_playbook.run(arguments, cwd=tmp_path, environment=environment(), timeout=1)
+    later = forked_playbook.run(arguments[:2] + arguments[3:], cwd=tmp_path, environment=environment(), timeout=60)
+    assert later.returncode == 0, later.stderr

@@ -3,6 +3,8 @@
 import re
 from pathlib import Path
 
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import records
+
 ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs/terraform.md").read_text().partition("## What the collection leaves behind")[2]
 # With its directory, if the code has the whole path
@@ -13,11 +15,9 @@ SHORT_LIVED = {"baremetal-shared-lvm", "baremetal-inspect", "baremetal-proxmox-p
 
 def names_in_code():
     """Return each directory and name. Some modules keep their records in a directory that is named after their subject."""
-    found = set()
+    found = {("", f"baremetal-proxmox-{subject}") for subject in records._FORMATS}
     for file in ROOT.glob("plugins/*_utils/**/*.py"):
-        text = file.read_text()
-        found.update(NAME.findall(text))
-        found.update(("", f"baremetal-proxmox-{subject}") for subject in re.findall(r'Records\([\w.]+, "(\w+)"', text))
+        found.update(NAME.findall(file.read_text()))
     return found
 
 
