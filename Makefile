@@ -222,14 +222,6 @@ fi
 exit $$code
 endef
 
-# `make test-all test-long` runs all parts together. The racks then take so long that one process is enough for the unit tests,
-# and parts without timeouts give way.
-BOTH := $(and $(filter test-all,$(MAKECMDGOALS)),$(filter test-long,$(MAKECMDGOALS)))
-ifneq ($(BOTH),)
-export UNIT_WORKERS = 1
-export GIVE_WAY = nice -n 5
-endif
-
 FIRST_TESTS := tests/conformance/test_access_role.py tests/conformance/test_guest_template.py tests/unit/plugins
 .PHONY: test
 test: tools ## ruff, mypy, the generated files, the quick tests of the plugins and a few playbooks: needs only Python
@@ -243,23 +235,22 @@ test: tools ## ruff, mypy, the generated files, the quick tests of the plugins a
 	echo "the other playbooks, the inventories, the manual's examples, the rehearsal, and the comparison with Proxmox's answers."
 
 .PHONY: test-all
-test-all: $(if $(BOTH),metal $(STATE)/browser-packages) tools ## all lint and all tests that need only Python
-	@$(call parts,$(if $(BOTH),$(LONG_PARTS)) $(PARTS))
+test-all: tools ## all lint and all tests that need only Python
+	@$(call parts,$(PARTS))
 
 .PHONY: test-long
 test-long: metal $(STATE)/browser-packages tools ## as root: the Molecule scenarios, tests with a browser, sanity, documentation, build
-	@$(if $(BOTH),true,$(call parts,$(LONG_PARTS)))
+	@$(call parts,$(LONG_PARTS))
 
 # Three lanes run side by side, each one part at a time
 LANES := lane-racks lane-unit lane-rest
 lane-racks: LANE = $(filter molecule-%,$(WANTED))
 lane-unit: LANE = $(filter unit,$(WANTED))
 lane-rest: LANE = $(filter-out molecule-% unit,$(WANTED))
-lane-rest: NICE = $(GIVE_WAY)
 .PHONY: $(LANES)
 $(LANES):
 	@code=0
-	for part in $(LANE); do $(NICE) $(MAKE) --no-print-directory timed-$$part || code=$$?; done
+	for part in $(LANE); do $(MAKE) --no-print-directory timed-$$part || code=$$?; done
 	exit $$code
 
 # While the other racks run, so that the scenario metal does not wait for it

@@ -32,3 +32,8 @@ def test_it_changes_nothing_and_asks_little() -> None:
     assert counts.keys() > set(ADDRESSES.values())
     assert max(counts.values()) <= EXECUTIONS, counts
     assert 0 < calls <= API_CALLS, calls
+
+
+def test_verification_passes_with_its_further_checks() -> None:
+    """On its own, it also compares the disks, the realms and the record."""
+    assert "Compare ZFS pools and OSDs" in ansible("ansible-playbook", "playbooks/verify.yml")
