@@ -39,6 +39,13 @@ def _find(state, key):
     return state.objects.get(key) or (key[0] == "rule" and state.objects.get(("ha_group", key[1])))
 
 
+def _as_in_release_9(state, item, found):
+    """roles/pve_ha/README.md: "Proxmox VE 8 has failback for groups only", and "needs no auto_rebalance"."""
+    group = state.objects.get(("ha_group", found.get("group")), {})
+    failback = not int(group.get("nofailback", 0))
+    return {**found, "failback": failback, "auto-rebalance": item.get("auto_rebalance")}
+
+
 @invariant
 def declared_holds(story, run):
     """After a run that has succeeded, everything that is declared holds. Nobody has access that was taken away."""
@@ -57,6 +64,8 @@ def declared_holds(story, run):
             yield f"leaves a {word} {'that is absent' if found else 'uncreated'}: {name}"
         if not found or is_absent(item):
             continue
+        if word == "ha" and story.layout["release"] == "8.4":
+            found = _as_in_release_9(run.after, item, found)
         for setting, actual in _list_contradictions(variable, item, found):
             if setting != "running" or name not in overruled:
                 yield f"leaves {setting} of a {word} undone: {name} has {actual}"
@@ -135,6 +144,13 @@ def _is_withdrawn(story, run, key, values):
     return key[0] in ("acl", "token", "firewall_rule") and key not in run.after.objects
 
 
+def _is_pin(story, run, word, name):
+    """roles/pve_ha/README.md: "the guest gets a strict rule such as auto-pin-vm-110. Each run updates or removes that rule"."""
+    sids = {item["sid"] for past in (*story.runs, run) for item in past.variables.get("pve_ha_guests", ())}
+    pins = {f"auto-pin-{sid.replace(':', '-')}" for sid in sids}
+    return run.applies_inventory and word in ("rule", "ha_group") and name in pins
+
+
 @invariant
 def undeclared_stays(story, run):
     """What the inventory does not declare is untouched, unless it refers to something that the run removes or moves."""
@@ -154,7 +170,7 @@ def undeclared_stays(story, run):
         is_overridden = run.applies_inventory and _get_state(run.variables, word) in exact
         if (word.replace("ha_group", "rule"), name) in items or is_overridden:
             continue
-        if _is_withdrawn(story, run, (word, name), values):
+        if _is_withdrawn(story, run, (word, name), values) or _is_pin(story, run, word, name):
             continue
         if word != "guest":
             is_allowed = is_related((word, name), values, causes) or (word in _OF_FAILOVER and not run.is_site)
