@@ -55,3 +55,18 @@
     - {do: node_returns, node: pve2}
     - {do: recover, nodes: pve2, options: {}, faults: [{kind: node is cut off, counts: calls, at: 13, node: pve1}]}
     - {do: follow_advice}
+
+- name: A recovery that is killed after a restore still gives the guest its shared disk back
+  layout: {storages: [nas, thin]}
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - variable: pve_guests
+          set: {vmid: 101, name: app101, kind: container, image: 'local:vztmpl/debian.tar.zst', node: pve3, storage: nas,
+                mounts: {mp0: {mp: /srv, storage: thin, size: 2G}}}
+    - {do: apply}
+    - {do: night}
+    - {do: node_dies, node: pve3, seconds: 10}
+    - {do: recover, nodes: pve3, options: {}, faults: [{kind: killed, counts: writes, at: 11}]}
+    - {do: recover, nodes: pve3, options: {}}

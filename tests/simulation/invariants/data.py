@@ -70,15 +70,29 @@ def _is_early_replica(run, vmid, slot):
     return volume in run.before.volumes and volume.volid == old.volid and not has_copy
 
 
+def _is_parked(state, vmid):
+    return f"priv/baremetal-proxmox-lost-guests/{vmid}.conf" in state.files and vmid not in state.running
+
+
+def _find_settled_state(story, run, vmid):
+    """Return the state before the run, or before the recovery that it continues."""
+    states = [past.before for past in (*story.runs, run) if vmid in past.before.guests]
+    return next((state for state in reversed(states) if not _is_parked(state, vmid)), run.before)
+
+
 @invariant
 def disks_stay_current(story, run):
     """Only a restore, a rebuild or the loss of its node takes a disk back in time."""
     excused = {*_list_consents(run), *story.world.data.list_failed_over(), *run.extra.get("pve_recover_guests", ())}
     for vmid, slot in sorted(run.after.slots.keys() & run.before.slots.keys()):
-        old, new = run.before.get_stamp(vmid, slot), run.after.get_stamp(vmid, slot)
+        # docs/recovery.md: "During a restore, the guest's configuration waits". The run that goes on is judged instead.
+        if run.outcome.code != 0 and _is_parked(run.after, vmid):
+            continue
+        before = _find_settled_state(story, run, vmid)
+        old, new = before.get_stamp(vmid, slot), run.after.get_stamp(vmid, slot)
         if not old or old == new or vmid in excused or _awaits_detaching(story, run, vmid, slot):
             continue
-        if run.before.guests[vmid].node not in run.lost_nodes or run.before.slots[vmid, slot].is_shared:
+        if before.guests[vmid].node not in run.lost_nodes or before.slots[vmid, slot].is_shared:
             yield f"takes a disk back in time: {slot} of {vmid}"
         elif not new and run.outcome.code == 0 and not _is_early_replica(run, vmid, slot):
             yield f"leaves a slot without its data: {slot} of {vmid}"

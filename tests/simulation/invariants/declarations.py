@@ -113,6 +113,15 @@ def _is_undone(story, run, key, name):
     return False
 
 
+def _has_returned(story, run, key):
+    """docs/removing.md: the run "disables the user, and enables them again if their item returns"."""
+    for earlier in reversed([one for one in story.runs if one is not run]):
+        if "enable" in earlier.after.list_changes(earlier.before).get(key, {}):
+            is_declared = any(other == key for _variable, other, _item in list_items(earlier.variables))
+            return key[0] == "user" and not is_declared
+    return False
+
+
 @invariant
 def unmentioned_settings_stay(story, run):
     """docs/concepts.md: with merged, omitted options are kept."""
@@ -130,6 +139,7 @@ def unmentioned_settings_stay(story, run):
         before, after = run.before.objects[key], run.after.objects[key]
         touched -= {name for name in touched if before.get(f"pending {name}", ()) == after.get(name)}
         touched -= {name for name in touched if _is_undone(story, run, key, name)}
+        touched -= {"enable"} if _has_returned(story, run, key) else set()
         if touched and run.before.objects[key].keys() & touched:
             yield f"changes a setting of a {key[0]} that is not declared: {describe_changes({key: changes[key]})}"
 
