@@ -9,21 +9,30 @@ from __future__ import annotations
 import copy
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, cast
+from typing import Any, Protocol, cast
 
 from ...api.connection import Api
 from ...core.changes import Wanted
 from ...core.findings import Finding
+from ..run import ResourceModule
 from . import guest_effect
 from .guest import GuestFirewall
 from .run import ListsModule
 
-if TYPE_CHECKING:
-    from ..batch import Part
-
 # What the rules of a guest may name
 _OBJECTS = ("firewall_alias", "firewall_ipset", "firewall_group")
 _WITHOUT_ADDITIONS = ("deleted", "gathered")
+
+
+class Part(Protocol):
+    """One module of a batch, see batch.py."""
+
+    name: str
+    runner: ResourceModule
+    params: dict[str, Any]
+    wanted: Any
+    withdrawal: Any
+    forecast: Any
 
 
 @dataclass(frozen=True)
