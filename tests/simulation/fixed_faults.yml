@@ -56,7 +56,7 @@
     - {do: recover, nodes: pve2, options: {}, faults: [{kind: node is cut off, counts: calls, at: 13, node: pve1}]}
     - {do: follow_advice}
 
-- name: A recovery that is killed after a restore still gives the guest its shared disk back
+- name: A recovery that is killed after a restore gives the guest its shared disk back, and HA does not start it before
   layout: {storages: [nas, thin]}
   events:
     - do: edit
@@ -69,4 +69,12 @@
     - {do: night}
     - {do: node_dies, node: pve3, seconds: 10}
     - {do: recover, nodes: pve3, options: {}, faults: [{kind: killed, counts: writes, at: 11}]}
+    - {do: node_returns, node: pve3}
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, delete: {vmid: 101}}
+        - {variable: pve_ha_guests, set: {sid: 'ct:101'}}
+    - {do: apply}
+    - {do: hour}
     - {do: recover, nodes: pve3, options: {}}

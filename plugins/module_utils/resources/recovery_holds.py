@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from ..api.connection import Api
 from ..core.changes import Change, Wanted
@@ -31,12 +31,24 @@ def describe_hold(node: str) -> str:
 
 def guests(api: Api, items: Sequence[Wanted]) -> dict[str, str]:
     """Their configuration has made way for a restore. They would be created empty."""
-    affected = ClusterView(api).losses.guests if items else {}
-    parked = {
-        item.key: affected[item.key].origin for item in items if item.key in affected and affected[item.key].parked
-    }
+    parked = _find_parked(api, {item.key: item.key for item in items})
     api.skipped.update((Guest, vmid) for vmid in parked)
-    return {vmid: f"its restore was interrupted. {advice(node)}" for vmid, node in parked.items()}
+    return parked
+
+
+def ha_resources(api: Api, items: Sequence[Wanted]) -> dict[str, str]:
+    """HA would start such a guest on the disks of its backup, although newer ones may have survived."""
+    return _find_parked(api, {item.key: item.key.rpartition(":")[2] for item in items})
+
+
+def _find_parked(api: Api, vmids: Mapping[str, str]) -> dict[str, str]:
+    """Return the reason for each item whose guest's restore has not ended. C(vmids): by item."""
+    affected = ClusterView(api).losses.guests if vmids else {}
+    return {
+        key: f"its restore was interrupted. {advice(affected[vmid].origin)}"
+        for key, vmid in vmids.items()
+        if vmid in affected and affected[vmid].parked
+    }
 
 
 def check_ha_change(api: Api, change: Change, may_move: Callable[[str, str], bool]) -> Iterator[Finding]:

@@ -86,7 +86,7 @@ def disks_stay_current(story, run):
     excused = {*_list_consents(run), *story.world.data.list_failed_over(), *run.extra.get("pve_recover_guests", ())}
     for vmid, slot in sorted(run.after.slots.keys() & run.before.slots.keys()):
         # docs/recovery.md: "During a restore, the guest's configuration waits". The run that goes on is judged instead.
-        if run.outcome.code != 0 and _is_parked(run.after, vmid):
+        if _is_parked(run.after, vmid) and (run.outcome.code != 0 or not run.lost_nodes):
             continue
         before = _find_settled_state(story, run, vmid)
         old, new = before.get_stamp(vmid, slot), run.after.get_stamp(vmid, slot)

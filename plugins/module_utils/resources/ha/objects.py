@@ -187,7 +187,7 @@ class HaResource(Resource):
     )
 
     def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
-        return recovery_holds.settings(self, api, items)
+        return recovery_holds.ha_resources(api, items) | recovery_holds.settings(self, api, items)
 
     def effects(self, change: Any) -> Iterable[str]:
         yield from super().effects(change)
