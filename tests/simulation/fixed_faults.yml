@@ -56,7 +56,7 @@
     - {do: recover, nodes: pve2, options: {}, faults: [{kind: node is cut off, counts: calls, at: 13, node: pve1}]}
     - {do: follow_advice}
 
-- name: A recovery that is killed after a restore gives the guest its shared disk back, and HA does not start it before
+- name: After a killed restore, the guest stays off until the next recovery reattaches its shared disk
   layout: {storages: [nas, thin]}
   events:
     - do: edit
