@@ -229,8 +229,8 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_drill_guests
-        question_description: VMIDs or names of the guests to test. By default, the least recently tested guests. Without
-          an answer, the inventory decides.
+        question_description: VMIDs or names of the guests to test. By default, the least recently tested guests. If several
+          guests have a name, it means those that have a backup. Without an answer, the inventory decides.
         variable: pve_drill_guests
         required: false
         type: text

@@ -17,6 +17,7 @@ from .core.errors import InputError
 from .core.findings import Invalid
 from .core.masking import Module
 from .core.parsers import read_mac
+from .core.reader import require_reader
 from .node.hardware.serials import is_distinctive
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
@@ -88,6 +89,7 @@ def _converge(module: Module, bmc: Client, mac: str | None) -> dict[str, Any]:
     if after.boot and after.boot != before.boot:
         bmc.require_boot_device(after.boot)
     if not module.check_mode:
+        require_reader()
         _apply(bmc, before, after)
         if params["reset"]:
             bmc.reset()

@@ -117,6 +117,7 @@ RETURN = r"""
 guests:
   description:
     - What becomes of each guest. C(action) is V(move), V(restore), V(keep) on a node that is back, V(ha) or V(stay).
+      It is V(failed_over) if HA has put the guest on its replica before the run.
     - C(source) is V(disk), V(replica) or V(backup), and C(time) is when that data was current. Both are those of its
       oldest volume.
     - C(lost) lists the slots that have no copy. C(down) is true if the guest is not back.

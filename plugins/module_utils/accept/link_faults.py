@@ -15,6 +15,7 @@ from typing import Any
 
 from ..cluster.membership import read_membership
 from ..core.errors import InputError, ProxmoxError, Timeout
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..gate.links import links
 from ..node.commands import Command
@@ -112,6 +113,7 @@ def test(machine: Machine, fault: Fault, attempts: Mapping[str, probes.Attempt],
         def all_work(moment: float) -> bool:
             return all(one.works_since(moment) for one in working.values())
 
+        require_reader()
         units.undo_later(machine, fault.undo, hold + _TIMER_MARGIN)
         try:
             began, deadline = time.monotonic(), Deadline(hold)

@@ -16,6 +16,7 @@ from ..ceph.connection import Ceph
 from ..cluster.membership import read_membership
 from ..core.errors import InputError, ProxmoxError, Timeout
 from ..core.findings import listed
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..node.machine import Machine
 from . import own_guests, probes, units
@@ -36,6 +37,7 @@ def require_spare(api: Api, machine: Machine, node: str) -> None:
 
 def trigger(machine: Machine) -> None:
     """No service is stopped, and no cache is written."""
+    require_reader()
     units.schedule(machine, "reset", ["reboot", "--force", "--no-sync", "--no-wtmp"], _DELAY_SECONDS)
 
 

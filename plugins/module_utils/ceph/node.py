@@ -19,6 +19,7 @@ from ..api.client import Client
 from ..api.connection import Api
 from ..control.tasks import await_tasks
 from ..core.errors import ConnectionLost, InputError, ProxmoxError, TaskError
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..lease.lock import held
 from ..node import commands
@@ -239,6 +240,7 @@ class Daemon(abc.ABC):
                 steps = plan(state)
             if check or not steps:
                 return before, state, done or steps
+            require_reader()
             for step in steps:
                 self.apply(step, state)
             done += steps

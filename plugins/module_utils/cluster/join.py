@@ -20,6 +20,7 @@ from typing import Any
 
 from ..api.session import local_address
 from ..core.errors import ApiError, AuthError, CliError, ConnectionLost, InputError, ProxmoxError, Timeout
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..node import commands
 from ..node.certificates import TrustError, presented_fingerprint
@@ -229,6 +230,7 @@ class Enrollment:
             raise CliError(output.argv, output.rc, output.stdout)
 
     def _begin(self, action: str, authkey: str | None) -> None:
+        require_reader()
         set_mark(self.machine, action, self.wanted.name, authkey)
         copy_keys(self.machine)
 

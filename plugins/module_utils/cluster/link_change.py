@@ -14,6 +14,7 @@ from collections.abc import Callable
 
 from ..core.errors import CliError, ProxmoxError, Refused, Timeout
 from ..core.findings import Finding, listed
+from ..core.reader import require_reader, undoing
 from ..core.wait import Deadline
 from ..node import cfs
 from ..node.commands import Command
@@ -57,6 +58,7 @@ class LinkChange:
         steps = list(versions(self.conf, wanted, self._original))
         for step in steps:
             self._check(step)
+        require_reader()
         write(self._machine.path(ORIGINAL), self._original.text, 0o600)
         try:
             for step in steps:
@@ -81,10 +83,13 @@ class LinkChange:
                 f"Corosync link {listed(removed)} was kept, because no other link connects all nodes. Down: {gaps}.",
                 hint="Repair that network first.",
             )
+        if removed:
+            require_reader()
         self._publish(following)
         if added and (gaps := self._await_link(added)):
             addresses = links_of(following)[min(added)].addresses.values()
-            self._step(Edit(following).remove(min(added)))
+            with undoing():
+                self._step(Edit(following).remove(min(added)))
             raise _Declined(
                 f"The new corosync link between {listed(addresses)} did not come up and was removed. Down: {gaps}.",
                 hint="Check cables, VLANs and firewalls (UDP ports 5405 to 5412).",

@@ -11,6 +11,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from ..core.errors import CliError, InputError, ProxmoxError
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..node.commands import QUORUMTOOL, Command, flag
 from ..node.machine import Machine, require_root
@@ -58,6 +59,7 @@ def converge(module: Options) -> dict[str, Any]:
             # an earlier task may bring it back
             module.warn(problem)
     if not (same or module.check_mode):
+        require_reader()
         if present:
             remove(machine, params["timeout"])
         if wanted:

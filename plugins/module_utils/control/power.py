@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from ..api.connection import Api
 from ..core.errors import ApiError, ProxmoxError, TaskError
+from ..core.reader import require_reader
 from ..core.wait import Deadline, despite_lost_answers
 from ..guests.guest import BACKUP_LOCK, Guest
 from ..lease.losses import advise_finishing
@@ -73,12 +74,14 @@ def stop(api: Api, guest: Guest, seconds: int | None) -> Guest:
     guest = settling.until_receptive(api, guest, Deadline(api.patience))
     # the shutdown of a container that has not started yet is refused before HA hears of it (PVE/API2/LXC/Status.pm)
     guest = settling.until_settled(api, guest, Deadline(settling.SECONDS), started=True)
+    require_reader()
     api.post(f"{guest.path}/status/shutdown", forceStop=True, timeout=seconds or 60)
     return settling.until_switched(api, guest, seconds or 0, is_on=False)
 
 
 def shut_down(api: Api, guest: Guest, seconds: int) -> None:
     """For a guest outside of HA. It keeps running if it ignores the request."""
+    require_reader()
     api.post_within(seconds + 10, f"{guest.path}/status/shutdown", timeout=seconds)
 
 

@@ -18,6 +18,7 @@ from ..api.connection import Api, failure_reason
 from ..api.vm_lock import was_locked_out
 from ..core import workers
 from ..core.errors import ApiError, ProxmoxError, TaskError
+from ..core.reader import require_reader
 from ..core.wait import idle
 from ..guests.guest import Guest
 from ..guests.startup import Startup
@@ -102,6 +103,7 @@ def shut_down_together(
     api: Api, group: Collection[Start], forced: Collection[int], patience: float
 ) -> dict[Guest, str]:
     """Return why guests are still running. All get their request at once, because a battery may be running out."""
+    require_reader()
     requests, reasons = [], {}
     for start in group:
         guest, seconds = start.guest, start.startup.down or _DOWN_SECONDS

@@ -50,6 +50,8 @@ def read_bytes(value: object, unit: int | None = 1, example: str = "8G") -> int:
     match = _SIZE.fullmatch(str(value).strip())
     if match and (match[2] or match[3]):
         unit = KIB ** _UNITS.index((match[2] or "").upper())
+    elif match and not float(match[1]):
+        return 0
     if match is None or unit is None or (unit == 1 and float(match[1]) % 1):
         raise expected(f"a size such as {example}", value)
     whole, _point, fraction = match[1].partition(".")

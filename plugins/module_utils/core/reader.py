@@ -5,14 +5,21 @@
 """Whether somebody still waits for the result of a module.
 
 When ansible is killed, the module on the node continues. It stops before its next step, which the next run may take already.
+A step that interrupts something asks after its last wait. What it has taken down by then, it still brings up again.
 """
 
 from __future__ import annotations
 
+import contextlib
 import select
 import sys
+from collections.abc import Iterator
 
 from .errors import ProxmoxError
+
+
+class _Undoing:
+    depth = 0
 
 
 def abandoned(descriptor: int | None = None) -> bool:
@@ -27,5 +34,15 @@ def abandoned(descriptor: int | None = None) -> bool:
 
 def require_reader() -> None:
     """Raises once Ansible has gone. To be called between two steps, and during long waits."""
-    if abandoned():
+    if not _Undoing.depth and abandoned():
         raise ProxmoxError("Ansible is no longer connected. The next run completes what this one has begun.")
+
+
+@contextlib.contextmanager
+def undoing() -> Iterator[None]:
+    """What takes back the work of this module needs no reader. That holds for all threads."""
+    _Undoing.depth += 1
+    try:
+        yield
+    finally:
+        _Undoing.depth -= 1

@@ -12,6 +12,7 @@ from typing import Any, Protocol
 from ..core.effects import Declared
 from ..core.errors import ProxmoxError
 from ..core.history import recording
+from ..core.reader import require_reader
 from ..node.machine import Machine
 
 
@@ -29,6 +30,7 @@ def run_steps(machine: Machine, steps: Iterable[Step]) -> None:
     for step in steps:
         entry = step.summary()
         try:
+            require_reader()
             with recording.making(entry.changes):
                 step.run(machine)
         except ProxmoxError as error:

@@ -23,6 +23,7 @@ from ..core.changes import judge
 from ..core.errors import InputError, Timeout
 from ..core.findings import Finding, listed
 from ..core.options import Options
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..lease import lock
 from ..lease.identity import Run
@@ -141,6 +142,7 @@ class Gate:
             if kind == "reboot":
                 self.arming.arm(self._patience())
             self._ask()
+            require_reader()
             if kind == "network":
                 self.arming.disarm(self._patience())
             members = [name for name, member in read_membership(self.machine).members.items() if member.online]

@@ -20,6 +20,7 @@ import uuid
 from collections.abc import Callable, Iterator
 
 from ..core.errors import ProxmoxError
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..node.machine import Machine
 from .identity import Run
@@ -55,6 +56,7 @@ def held(machine: Machine, reason: str, *, alone: bool = False) -> Iterator[None
 
     with leased(machine, reason, alone=alone):
         Deadline(_WAIT).until("an interrupted step to end", calm, interval=1)
+        require_reader()
         yield
 
 

@@ -18,6 +18,7 @@ from ..core import wording
 from ..core.changes import judge
 from ..core.effects import Change, Declared
 from ..core.findings import Finding, one_line
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..gate import checks
 from ..gate import steps as open_steps
@@ -89,6 +90,7 @@ def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
         found = _set_by_hand(api, node, daemons) if noted is None else noted.found
         noted = Maintenance(Run.current().owner, one_line(params["reason"]), time.time(), params["temporary"], found)
     if not module.check_mode:
+        require_reader()
         _note(record, noted)
         try:
             # a node that was in maintenance before may be half upgraded, or open on a workbench
@@ -126,6 +128,7 @@ def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
     if not module.check_mode:
         if daemons:
             daemons.until_healthy(params["accept"], Deadline(params["patience"]), release=release)
+        require_reader()
         judge(module, back.carry_out(params["timeout"]))
         _note(record, None)
     result = _result(changed, back.steps, [], active=changed or back.active or bool(stays))

@@ -6,15 +6,21 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from functools import partial
 
 from ..api.connection import Api
 from ..control.ha import await_settled
+from ..core import wording
+from ..core.effects import Change
 from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import Finding, listed
+from ..core.history import recording
+from ..core.reader import undoing
 from ..core.wait import Deadline
+from ..guests.guest import CONTAINER
 from ..node.machine import Machine
 from ..resources.guests.convoy import Convoy
 from ..resources.guests.migration_plan import list_refusals
@@ -76,14 +82,32 @@ class Drain:
             reason, fields = str(error).rstrip("."), {**error.fields, "changed": True}
             stays = f"{node} stays in maintenance: run again, or end it with node_maintenance and state: absent."
             if not undo:
-                raise ProxmoxError(reason, hint=stays, **fields) from error
+                raise ProxmoxError(". ".join([reason, *self._record_moves()]), hint=stays, **fields) from error
             try:
-                warnings = self._undo(timeout)
+                with undoing(), recording.making([Change("undo", f"the drain of {node}")]):
+                    warnings = self._undo(timeout)
             except ProxmoxError as second:
-                raise ProxmoxError(f"{reason}. The guests could not return: {second}", hint=stays, **fields) from second
+                sentences = [reason, *self._record_moves(), f"The guests could not return: {second}"]
+                raise ProxmoxError(". ".join(sentences), hint=stays, **fields) from second
             fields.pop("changes", None)
             hint = f"The drain was undone, and {node} is in service again."
-            raise Undone(". ".join([reason, *map(str, warnings)]), hint=hint, **fields) from error
+            raise Undone(
+                ". ".join([reason, *self._record_moves(), *map(str, warnings)]), hint=hint, **fields
+            ) from error
+
+    def _record_moves(self) -> list[str]:
+        """A failed drain has no result that names what the HA manager has done. Returns a sentence about its restarts."""
+        if self.ha:
+            with contextlib.suppress(ProxmoxError):
+                self._manager.status()
+        restarted = []
+        for step in self.steps:
+            if step.managed and step.guest.sid in self._manager.moved:
+                # a container cannot move while it runs
+                action = "restart" if step.guest.kind is CONTAINER else "migrate"
+                recording.made(wording.guest({"vmid": int(step.guest.vmid), "name": step.guest.name}, action).changes)
+                restarted += [step.guest.title] if action == "restart" else []
+        return [f"The HA manager has restarted {listed(restarted)}"] if restarted else []
 
     def _empty(self, patience: float, timeout: float) -> list[Finding]:
         first = [step for step in self.steps if step.is_first]
@@ -148,7 +172,8 @@ class Drain:
         if self.ha:
             # also if the manager has not taken the request yet
             self._manager.ask("disable")
-        back = Return(self._api, self._machine, convoy=self._convoy)
+            self._manager.status()
+        back = Return(self._api, self._machine, convoy=self._convoy, manager=self._manager)
         warnings = back.carry_out(timeout)
         if refusals := list_refusals(back.findings):
             raise ProxmoxError(". ".join(map(str, refusals)))
@@ -161,9 +186,17 @@ class Return:
     Without C(ha), the maintenance mode of the HA manager and its guests are left alone.
     """
 
-    def __init__(self, api: Api, machine: Machine, *, ha: bool = True, convoy: Convoy | None = None) -> None:
+    def __init__(
+        self,
+        api: Api,
+        machine: Machine,
+        *,
+        ha: bool = True,
+        convoy: Convoy | None = None,
+        manager: HaMaintenance | None = None,
+    ) -> None:
         self._convoy, self._view, node = convoy or Convoy({}), ClusterView(api, machine), machine.hostname
-        self._guests, self._manager = Guests(self._view, node, {}), HaMaintenance(api, machine.cli, node)
+        self._guests, self._manager = Guests(self._view, node, {}), manager or HaMaintenance(api, machine.cli, node)
         # the maintenance mode outlasts the last HA resource
         self._closed = ha and node in self._view.list_drained_by_ha()
         self.ha = self._closed or (ha and bool(self._view.ha_resources))
@@ -187,7 +220,8 @@ class Return:
             # The node may be at fault, so the guests that run elsewhere stay there
             shut_down = [one for one in self.steps if not one.target]
             try:
-                self._bring(shut_down, timeout)
+                with undoing():
+                    self._bring(shut_down, timeout)
             except ProxmoxError as second:
                 error.message = f"{error.message.rstrip('.')}. {second.message}"
             error.fields["changed"] = self.changed

@@ -13,6 +13,7 @@ from ..control.ha import HA_HINT, await_manager, await_settled
 from ..control.settling import ERROR_HINT
 from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import Finding, listed
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..guests.values import get_switch
 from ..node.commands import Cli, Command
@@ -44,13 +45,19 @@ class Attempts:
 
 
 class HaMaintenance:
-    """Without HA resources, no manager is active that could answer."""
+    """Without HA resources, no manager is active that could answer.
+
+    C(moved): the guests of the node that C(status) has seen on their way, or away.
+    """
 
     def __init__(self, api: Api, cli: Cli, node: str) -> None:
         self.api, self.cli, self.node = api, cli, node
+        self.moved: set[str] = set()
 
     def status(self) -> HaStatus:
-        return ClusterView(self.api).ha_status
+        status = ClusterView(self.api).ha_status
+        self.moved.update(self.departing(status), self.away(status))
+        return status
 
     def departing(self, status: HaStatus) -> dict[str, str]:
         """The guests that the manager is moving off the node. Each attempt has an ID of its own."""
@@ -97,6 +104,7 @@ class HaMaintenance:
         try:
             # after a restart of the LRM or arm-ha; in maintenance, they would stay frozen
             await_manager(self.api, deadline, f"unfreeze the guests of {self.node}", list_frozen)
+            require_reader()
             self.ask("enable")
             await_manager(self.api, deadline, f"put {self.node} into maintenance", list_other_states)
         except Timeout as error:

@@ -30,6 +30,7 @@ from ..core.errors import InputError, ProxmoxError, Timeout
 from ..core.findings import Finding, listed
 from ..core.history import recording
 from ..core.lost_node import advice
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..gate.checks import advise_without_quorum
 from ..guests.guest import Guest
@@ -236,6 +237,7 @@ class Removal:
             raise ProxmoxError(f"{self.node} has come back, so it stays a member.", hint=hint)
 
     def apply(self) -> None:
+        require_reader()
         self.require_offline()
         # a new node of this name would inherit it
         Guests(self.view, self.node, {}).forget()

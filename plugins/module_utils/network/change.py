@@ -17,6 +17,7 @@ from ..core import wording
 from ..core.effects import INTERRUPTS, Change, Declared
 from ..core.errors import InputError
 from ..core.findings import Finding
+from ..core.reader import require_reader
 from ..node.interfaces import stack, vlans
 from ..node.interfaces.file import parse
 from ..node.machine import Machine, require_root
@@ -275,6 +276,7 @@ class NetworkChange:
             "links_before": sorted(known),
             "connectivity": connectivity.record(self.in_use),
         }
+        require_reader()
         return {"id": self.transaction.start(plan.text, before, change, self.timeout), "timeout": self.timeout}
 
 

@@ -21,6 +21,7 @@ from typing import Any
 from ..core import wording
 from ..core.effects import Declared
 from ..core.errors import ProxmoxError
+from ..core.reader import require_reader
 from .commands import Command
 from .files import write
 from .machine import MARKS, Machine
@@ -57,6 +58,10 @@ class Refresh:
 
     name: str
     command: Command
+
+    @property
+    def interrupts(self) -> bool:
+        return any(word.endswith("restart") for word in self.command.words)
 
 
 DAEMON_RELOAD = Refresh("daemon-reload", Command(("systemctl", "daemon-reload")))
@@ -170,6 +175,8 @@ class Configuration:
         return Declared(result, *wording.files(result, removed=removed))
 
     def _apply(self) -> None:
+        if self.commands:
+            require_reader()
         for name in self.commands:
             self._write(f"{PENDING}{name}", "")
         self._record_reboot()
@@ -182,6 +189,9 @@ class Configuration:
         for one in self.commands.values():
             asked = [setting for setting in self.settings if one in setting.refresh]
             with self._restored_on_error(asked):
+                # the command before may have taken long
+                if one.interrupts:
+                    require_reader()
                 self.machine.cli.run(one.command, timeout=_SECONDS)
                 for setting in asked:
                     setting.verify()

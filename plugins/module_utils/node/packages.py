@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from ..core import identifiers, wording
 from ..core.effects import Change, Declared
 from ..core.errors import ProxmoxError, Timeout
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from . import ceph_kernel, ceph_keys, grub_devices, ifupdown, nic_pins, secure_boot
 from .ceph_record import in_cluster, require_same_release
@@ -186,6 +187,7 @@ def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[s
         if record and not recorded:
             record.unlink(missing_ok=True)
         grub_devices.require_upgradable(machine)
+    require_reader()
     pinned = _pin(machine, params, missing, check=False)
     upgraded = bool(missing and params["upgrade"]) and apt.check("cannot upgrade the installed packages", UPGRADE)
     due = missing

@@ -48,6 +48,9 @@ class Copy:
         return f"{name} {units.moment(self.time)}, {units.age(time.time() - self.time)} old"
 
 
+UNKNOWN_REPLICA = Copy(REPLICA, _ANCIENT)
+
+
 class Copies:
     def __init__(self, outage: Outage) -> None:
         self._outage, self._view = outage, outage.view

@@ -43,8 +43,10 @@ class Datasets:
             self._snapshots[node, pool] = found
         return self._snapshots[node, pool].get(f"{pool}/{name_of(volume)}", [])
 
-    def find_replication_time(self, node: str, storage: Storage, volume: str) -> int | None:
-        snapshots = self.list_replication_snapshots(node, storage, volume)
+    def find_replication_time(self, node: str, storage: Storage, volume: str, job: str = "") -> int | None:
+        """Return the time of the last run of any job, or of this one."""
+        prefix = f"__replicate_{job}_" if job else ""
+        snapshots = [name for name in self.list_replication_snapshots(node, storage, volume) if name.startswith(prefix)]
         return max((int(name.strip("_").rpartition("_")[2]) for name in snapshots), default=None)
 
     def rename(self, node: str, storage: Storage, volume: str, kept: str) -> None:

@@ -55,12 +55,8 @@ def hold_failed_over(outage: Outage, ledger: Ledger) -> None:
             continue
         if job.source in away:
             hold(outage, ledger, guest, job.source)
-        elif job.target in away and not _has_synced(outage, guest, job.id):
+        elif job.target in away and not outage.has_synced(guest, job.id):
             hold(outage, ledger, guest, job.target, only=job.id)
-
-
-def _has_synced(outage: Outage, guest: Guest, job_id: str) -> bool:
-    return any(job.id == job_id and job.synced for job in outage.list_jobs_on(guest.node))
 
 
 def hold(outage: Outage, ledger: Ledger, guest: Guest, origin: str, only: str = "") -> None:

@@ -75,6 +75,10 @@ class Outage:
         """Reading their state takes a lock of the cluster, so a preview without quorum finds none."""
         return self.view.list_jobs_on(node) if Record(self.machine).writable else []
 
+    def has_synced(self, guest: Guest, job_id: str) -> bool:
+        """Return whether a job has run from where its guest is now."""
+        return any(job.id == job_id and job.synced for job in self.list_jobs_on(guest.node))
+
     def has_local_volumes(self, guest: Guest) -> bool:
         return any(self.view.get_storage(name).is_local for name in self.view.read_settings(guest).list_data_storages())
 

@@ -20,6 +20,8 @@ from .copies import BACKUP, Copy
 
 # The actions
 MOVE, RESTORE, KEEP, LEAVE_TO_HA, STAY = "move", "restore", "keep", "ha", "stay"
+# HA has put the guest on its replica before this run
+FAILED_OVER = "failed_over"
 
 
 @dataclass
@@ -64,7 +66,7 @@ class Rescue:
     def is_down(self) -> bool:
         return self.action == STAY or self.is_hopeless or self.may_pass or bool(self.failure)
 
-    def _describe_sources(self) -> str:
+    def describe_sources(self) -> str:
         slots = defaultdict(list)
         for slot, copy in self.sources.items():
             if not slot.startswith("unused"):
@@ -78,13 +80,13 @@ class Rescue:
             return f"{self.guest.title} is not back: {self.failure}"
         if self.failure:
             # the next run finds it on its own disks, and cannot tell any more what they are
-            outcome = f"is not back: {self.failure}. It is on {self.node} now, {self._describe_sources()}"
+            outcome = f"is not back: {self.failure}. It is on {self.node} now, {self.describe_sources()}"
         elif self.action == STAY:
             outcome = f"stays down on {self.node}"
         elif self.action == LEAVE_TO_HA:
             outcome = "is left to HA"
         else:
-            outcome = f"{'runs' if self.start else 'will be stopped'} on {self.node}, {self._describe_sources()}"
+            outcome = f"{'runs' if self.start else 'will be stopped'} on {self.node}, {self.describe_sources()}"
         losses = [f"Cannot be saved: {listed(self.lost)}"] if self.lost else []
         return ". ".join([f"{self.guest.title} {outcome}", *losses, *self.remarks])
 

@@ -24,6 +24,7 @@ from ..view.cluster import ClusterView
 from ..view.ha import HaStatus
 from . import blocked_pools, holds
 from .config_stash import ConfigStash
+from .failovers import Failovers
 from .ledger import Ledger
 from .moving import Mover
 from .node_removal import NodeRemoval
@@ -67,7 +68,10 @@ class Recovery:
             self._stash.settle(outage.list_lost_nodes())
             outage = self._look()
         holds.note_guests(outage, ledger)
+        known = set(ledger.state.guests)
         holds.hold_failed_over(outage, ledger)
+        past = Failovers(outage).list_past(ledger.state.guests.keys() - known)
+        self.rescues |= {rescue.guest.vmid: rescue for rescue in past}
         if self._request.is_rejoining:
             self._prepare_rejoin(outage)
             return
@@ -116,16 +120,20 @@ class Recovery:
             ha.await_settled(self._api, Deadline(self._request.timeout), lambda sid, _service: sid in moved)
         services = outage.view.fresh().ha_status.services
         failed = [sid for sid, service in services.items() if service.state != "stopped" and not service.runs]
+        failovers = Failovers(outage)
         for rescue in rescues:
             sid = rescue.guest.sid
             if rescue.is_hopeless:
                 continue
             if sid not in moved:
                 rescue.remarks, rescue.may_pass = [f"It is still on {rescue.node}. See 'ha-manager status'"], True
+                rescue.remarks += failovers.foresee(rescue.guest)
             elif sid in failed:
                 rescue.remarks, rescue.may_pass = ["It has not started. See 'ha-manager status'"], True
             else:
-                rescue.remarks = [f"It is on {rescue.node} now"]
+                rescue.sources = failovers.find_sources(rescue.guest.on(rescue.node))
+                origin = f", {rescue.describe_sources()}" if rescue.sources else ""
+                rescue.remarks = [f"It is on {rescue.node} now{origin}"]
 
     def _prepare_rejoin(self, outage: Outage) -> None:
         """From the moment that the node is a member, HA would move guests to it and start those that are still there."""

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from ..guests.guest import Guest
 from ..lease.losses import Affected
+from .failovers import Failovers
 from .ledger import Ledger
 from .outage import Outage
 from .planning import Planner
@@ -23,6 +24,7 @@ class Triage:
     def __init__(self, outage: Outage, ledger: Ledger, unproven: Mapping[str, str]) -> None:
         self._outage, self._ledger, self._unproven = outage, ledger, unproven
         self._request, self._planner = outage.request, Planner(outage)
+        self._failovers = Failovers(outage)
 
     def plan(self, vmids: Collection[str]) -> Iterator[Rescue]:
         """The largest guests choose their nodes first."""
@@ -82,5 +84,6 @@ class Triage:
             return replace(loss, action=LEAVE_TO_HA)
         rescue = Rescue(guest, LEAVE_TO_HA, guest.node)
         if outage.has_local_volumes(guest):
+            rescue.remarks += self._failovers.foresee(guest)
             rescue.remarks.append("If HA puts it on a node without its disks, it is rescued from there")
         return rescue

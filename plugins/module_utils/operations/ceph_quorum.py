@@ -17,6 +17,7 @@ from ..core.errors import InputError, ProxmoxError
 from ..core.findings import listed
 from ..core.history import recording
 from ..core.operation import Operation, Result
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..node.machine import Machine, require_root
 
@@ -57,6 +58,7 @@ class CephQuorum(Operation):
         changes += [Change("mark down", f"the OSDs of {listed(without)}")] if maps else []
         copies = []
         if survivors and not module.check_mode:
+            require_reader()
             recording.announce("restore the quorum of Ceph's monitors")
             copies = [survivor.remove(without) for survivor in survivors]
             for survivor in survivors:

@@ -15,6 +15,7 @@ from ..core import wording
 from ..core.effects import INTERRUPTS, Declared
 from ..core.errors import CliError, ProxmoxError
 from ..core.operation import Operation, Result
+from ..core.reader import require_reader
 from ..health.sdn import require_working
 from ..node.commands import SYSTEMCTL
 from ..node.machine import Machine
@@ -71,6 +72,7 @@ class NodeSdn(Operation):
     def _nat(self, module: AnsibleModule, machine: Machine) -> Iterator[Declared]:
         for rule in nat.outdated(machine):
             if not module.check_mode:
+                require_reader()
                 nat.remove(machine, rule)
             yield wording.item("remove", f"the NAT rule of {rule.subnet}", [INTERRUPTS])
         for rule in nat.unexplained(machine):

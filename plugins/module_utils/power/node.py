@@ -18,6 +18,7 @@ from ..core import wording
 from ..core.errors import InputError, Timeout
 from ..core.findings import listed
 from ..core.options import Options
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..node import commands, networking, shutdown_record
 from ..node.files import write
@@ -82,11 +83,13 @@ class Node:
         self._require_stopped()
         for unit in _CLIENTS:
             if self._state(unit) == "active" and self._change("stop", unit):
+                require_reader()
                 write(self.machine.path(STOPPED), "\n".join(sorted({*self._stopped(), unit})))
                 self._systemctl("stop", unit)
         mounts = self.machine.read("/proc/mounts") or ""
         for path in re.findall(r"^\S+ (/mnt/pve/[\w.-]+) (?:ceph|fuse\.ceph-fuse) ", mounts, re.MULTILINE):
             if self._change("unmount", path):
+                require_reader()
                 self.machine.cli.run(_UNMOUNT, path=path, timeout=self.module.params["patience"])
 
     def off(self) -> None:
@@ -97,6 +100,7 @@ class Node:
                 f"{self.machine.hostname}: {networking.PROBLEM}. Enable it on the console after the start."
             )
         if self._change("turn off", self.machine.hostname):
+            require_reader()
             self.machine.cli.run(_POWER_OFF)
 
     def _require_stopped(self) -> None:

@@ -20,6 +20,7 @@ from ..core import wording
 from ..core.changes import judge
 from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import Finding, listed, show
+from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..gate import checks
 from ..guests.guest import VM
@@ -67,6 +68,7 @@ class Stop(PowerChange):
                 *self._ha(view),
             ]
             judge(self.module, [*problems, *unhealthy])
+            require_reader()
             record = record or Shutdown()
             running = self._note_running(view, online, record)
             self._release_ha(record)

@@ -488,6 +488,7 @@ class Run:
     def _apply(self, wanted: Sequence[Wanted], changes: list[Change]) -> None:
         self.resource.ready(self.api, changes)
         if isinstance(self.resource, AtOnce):
+            require_reader()
             with self._recorded(changes):
                 self._all_at_once(self.resource, wanted, changes)
             return

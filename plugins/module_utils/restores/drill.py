@@ -20,6 +20,7 @@ from ..core.errors import ProxmoxError
 from ..core.findings import Finding, Invalid, expected
 from ..core.grouping import collecting
 from ..core.history import recording
+from ..core.reader import require_reader
 from ..guests.guest import KINDS, Guest
 from ..guests.needs import Needs
 from ..node.machine import Machine
@@ -92,6 +93,7 @@ def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> d
             ClusterView(api, machine), list(filter(None, [options["backup_storage"]])), vmids if all(vmids) else ()
         )
         for subject in _subjects(session, catalog, options):
+            require_reader()
             recording.announce(f"drill guest {subject.vmid} {subject.name}")
             outcome = _drill(session.restorer, catalog, subject, options, module.check_mode)
             drills.append({"vmid": subject.vmid, "name": subject.name, **outcome})

@@ -16,6 +16,7 @@ from ..core import wording
 from ..core.changes import judge
 from ..core.errors import ProxmoxError
 from ..core.history import recording
+from ..core.reader import require_reader
 from ..guests import identity
 from ..node.machine import Machine
 from ..resources.backups.catalog import reason
@@ -63,6 +64,7 @@ def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> d
         starts = dict(plan.resumed)
         for job in plan.jobs:
             if not module.check_mode:
+                require_reader()
                 with recording.making_entry(job.summary()):
                     session.waiting[job.vmid] = carry_out(session.restorer, job, options["spare_vmid"])
                 starts[job.vmid] = job.start
@@ -121,11 +123,13 @@ def carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
 def _make_way(restorer: Restorer, job: Job, entry: Entry) -> None:
     """Record the entry, let replication come to rest, and only then shut the guest down."""
     api = restorer.api
+    require_reader()
     entry.paused = [one.id for one in ClusterView(api).list_jobs(job.vmid) if one.enabled]
     restorer.journal.put(entry)
     try:
         runs.pause(api, entry.paused)
         runs.await_idle(api, job.node, [job.vmid], api.patience)
+        require_reader()
         replicas = job.replicas
         if job.replaces:
             # a job may have run since the plan was made

@@ -35,7 +35,10 @@ def usage(_host: Host) -> Work:
 
 
 def _named(host: Host, word: object) -> list[Data]:
-    return [one for one in host.result(_USAGE)["guests"] if str(word).strip() in (str(one["vmid"]), one["name"])]
+    """A restored copy keeps its name, but has no backup of its own. So of several guests, only those with one are meant."""
+    word, known = str(word).strip(), host.result(_USAGE)["guests"]
+    found = [one for one in known if word in (str(one["vmid"]), one["name"])]
+    return [one for one in found if one["backup"] or word == str(one["vmid"])] or found
 
 
 @cached

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from ...module_utils.core.findings import listed
 from ...module_utils.core.lost_node import advice
+from ...module_utils.node_loss.rescue import FAILED_OVER
 from . import hints, recover_power, removal_edits
 from .context import Data, Host
 from .model import Note, Problem, Work
@@ -84,6 +85,11 @@ def page(host: Host) -> Work:
 @PHASE.step(reads=True)
 def outcome(host: Host) -> Work:
     result = _read_result(host)
+    # only the first call tells of them
+    final = {guest["vmid"] for guest in result.get("guests", ())}
+    for guest in host.run.host(leader(host)).answer("recover.hold").get("guests", ()):
+        if guest["action"] == FAILED_OVER and guest["vmid"] not in final:
+            yield Note(f"{guest['text']}.")
     yield from _describe(host, result)
     leaving = named(host, "pve_recover_remove")
     for name in (name for name, one in situations(host).items() if one == OFF and name not in leaving):

@@ -137,6 +137,7 @@ REGISTERED = {
     "__pve_recover_ceph_quorum_preview",
     "__pve_recover_cut_power",
     "__pve_recover_guests",
+    "__pve_recover_hold",
     "__pve_recover_login",
     "__pve_recover_preview",
     "__pve_recover_situation",

@@ -9,7 +9,9 @@ argument_specs:
       pve_drill_guests:
         type: list
         elements: str
-        description: VMIDs or names of the guests to test. By default, the least recently tested guests.
+        description:
+          - VMIDs or names of the guests to test. By default, the least recently tested guests.
+          - If several guests have a name, it means those that have a backup.
       pve_drill_count:
         type: int
         default: 3

@@ -18,6 +18,7 @@
   block:
     - name: Keep HA and replication away from it
       baremetal.proxmox.step: {name: recover.hold}
+      register: __pve_recover_hold
 
     - name: Lock the cluster
       baremetal.proxmox.step: {name: recover.lock}

@@ -10,6 +10,7 @@ import errno
 from collections.abc import Callable, Collection, Sequence
 
 from ...core.findings import listed
+from ...core.reader import require_reader
 from ...core.wait import Deadline
 from ...node import ceph_releases as releases
 from ...node.ceph_record import Record
@@ -100,6 +101,7 @@ class Restarts:
 
     def reduce_filesystems(self, record: Record, accept: Collection[str] = ()) -> None:
         """Leave each file system one metadata server, because those of different releases cannot work together."""
+        require_reader()
         found = self._settings()
         for name, settings in found.items():
             record.filesystems[name] = {**settings, **record.filesystems.get(name, {})}

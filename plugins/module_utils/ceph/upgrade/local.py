@@ -11,6 +11,7 @@ import re
 
 from ...core.errors import ProxmoxError
 from ...core.findings import listed
+from ...core.reader import require_reader
 from ...core.wait import Deadline
 from ...node import ceph_keys
 from ...node import ceph_releases as releases
@@ -55,6 +56,7 @@ class Packages:
     def upgrade(self, apt: Apt) -> None:
         """The daemons keep running."""
         names = self._available(apt)
+        require_reader()
         apt.check("cannot upgrade Ceph", UPGRADE, packages=names)
         if "ceph-osd" in names and "ceph-volume" not in self.installed:
             # Part of ceph-osd up to Pacific. Without it, no OSD starts after a reboot.
@@ -99,6 +101,7 @@ def restart_gateway(machine: Machine, unit: str, deadline: Deadline) -> None:
 
 def restart(machine: Machine, units: list[str]) -> None:
     """systemd completes a restart even if this process is killed."""
+    require_reader()
     # Ceph's units allow only a few starts in half an hour
     machine.cli.run(SYSTEMCTL, verb="reset-failed", units=units)
     machine.cli.run(SYSTEMCTL, verb="restart", units=units, timeout=600)

@@ -36,6 +36,12 @@ def making_entry(entry: Result) -> AbstractContextManager[None]:
     return making(changes_in(entry))
 
 
+def made(changes: Iterable[Change]) -> None:
+    """Record changes that are over."""
+    with making(changes):
+        pass
+
+
 def announce(text: str) -> None:
     """Say that long work begins. When the module ends, the changes in its result take the place of this text."""
     if Active.recorder:

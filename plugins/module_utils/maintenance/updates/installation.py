@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from ...core.changes import judge
 from ...core.errors import InputError, ProxmoxError
 from ...core.history import recording
+from ...core.reader import require_reader
 from ...node import ceph_record, dpkg_state, nic_pins
 from ...node.commands import Command
 from ...node.packages import FIX, RENAMES_NICS, Apt
@@ -129,6 +130,7 @@ class Installation:
         return base.after(self.machine, offer.changes, offer.lists, self.scratch / "status")
 
     def _install(self, offer: offers.Offer) -> None:
+        require_reader()
         recording.announce("upgrade the packages")
         self.apt.check("cannot upgrade the packages", offer.installation)
 
@@ -139,6 +141,7 @@ class Installation:
         self.reached.append(Versions.after(switch.release.name, base.packages, offer.changes))
         if self.module.check_mode:
             return offer.changes
+        require_reader()
         switch.begin()
         if self.fixed is None:
             self.apt.update()

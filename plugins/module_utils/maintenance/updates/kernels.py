@@ -19,6 +19,7 @@ from ...core.effects import Change, Declared
 from ...core.errors import InputError, ProxmoxError
 from ...core.findings import listed
 from ...core.history import recording
+from ...core.reader import require_reader
 from ...core.wait import Deadline
 from ...lease.lock import held
 from ...node import debian_versions, kernel_pin
@@ -138,5 +139,6 @@ def _purge(apt: Apt, names: list[str], *, check: bool) -> None:
             hint="Keep the kernel that they need with 'apt-mark hold'.",
         )
     if not check:
+        require_reader()
         recording.announce("remove old kernels")
         apt.check("cannot remove the old kernels", Command((*_PURGE, *names)))

@@ -13,6 +13,7 @@ from ...api.connection import failure_reason
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, missing
 from ...core.history import recording
+from ...core.reader import require_reader
 from ...guests.guest import Guest
 from ...view.cluster import ClusterView
 
@@ -50,6 +51,7 @@ def each(work: Sequence[Any], do: Callable[[Any], None]) -> None:
     done: list[dict[str, Any]] = []
     for one in work:
         try:
+            require_reader()
             with recording.making_entry(one.summary()):
                 do(one)
         except ProxmoxError as error:

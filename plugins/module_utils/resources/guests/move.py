@@ -16,6 +16,7 @@ from ...control.tasks import await_tasks
 from ...core import wording, workers
 from ...core.effects import INTERRUPTS, MOVES_DATA
 from ...core.errors import ProxmoxError, TaskError, Timeout
+from ...core.reader import require_reader
 from ...core.wait import Deadline
 from ...guests.guest import Guest
 from ...view.cluster import ClusterView
@@ -111,6 +112,7 @@ class Move:
     def _migrate(self, api: Api, guest: Guest, deadline: Deadline) -> None:
         """A container is not restarted again for a lock that has timed out."""
         for attempt in range(1, lock_timeouts.ATTEMPTS + 1):
+            require_reader()
             try:
                 api.post_within(deadline.left, f"{guest.path}/migrate", target=self.target, **self.options)
                 return

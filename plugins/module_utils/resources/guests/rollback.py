@@ -19,6 +19,7 @@ from ...core import wording
 from ...core.changes import judge
 from ...core.effects import DESTROYS, INTERRUPTS
 from ...core.findings import Finding, listed, missing
+from ...core.reader import require_reader
 from ...guests import storage_types
 from ...guests.config import Section
 from ...guests.devices import UNUSED_SLOT, find_storage
@@ -67,7 +68,12 @@ class Rollback:
     def carry_out(self, api: Api, warn: Callable[[str], None]) -> None:
         node, vmid = self.guest.node, int(self.guest.vmid)
         path = f"{self.guest.path}/snapshot/{self.snapshot}/rollback"
-        upid = runs.between_runs(api, node, vmid, lambda: api.post(path, start=self.start or None))
+
+        def roll_back() -> Any:
+            require_reader()
+            return api.post(path, start=self.start or None)
+
+        upid = runs.between_runs(api, node, vmid, roll_back)
         if self.start and (reason := await_start(api, upid)):
             warn(f"{self.guest.title} was rolled back, but has not started: {reason}")
         for text in runs.catch_up(api, node, vmid):

@@ -21,6 +21,7 @@ from ...core.findings import Finding, listed, missing
 from ...core.history import recording
 from ...core.options import Options
 from ...core.plan import Planner
+from ...core.reader import require_reader
 from ...core.resource import Reference, Resource, undocumented
 from ..run import STATES, ResourceModule, Run, kept, not_installed, written
 from . import checks, cutoff, fabric_checks, hosts, ipam_checks, wireguard
@@ -346,10 +347,12 @@ class _SdnRun:
         last = [(option, one) for option, one in order if TABLES[option].immediate and one.action == "delete"]
         done: list[tuple[str, Change]] = []
         self.api.stage = self.stage
+        require_reader()
         try:
             wireguard.detach(self.api, changes["fabric_nodes"])
             self._make(order[: len(order) - len(last)], done)
             wireguard.attach(self.api, changes["fabric_nodes"])
+            require_reader()
         except ProxmoxError as error:
             self._undo(error, done, clean=clean)
             raise

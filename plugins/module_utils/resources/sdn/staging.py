@@ -21,6 +21,7 @@ from ...api.connection import Api
 from ...core.changes import Present, Wanted, lenient, read_present
 from ...core.errors import ApiError, ConnectionLost, InputError, ProxmoxError, Timeout
 from ...core.kinds import option_name
+from ...core.reader import require_reader
 from ...core.wait import Deadline
 from ...view.cluster import ClusterView
 from . import fabrics, hosts, reloads
@@ -165,6 +166,7 @@ class Stage:
         hosts.refuse_pending(self.api, _LEFT)
         with self._locked() as along:
             self.refuse(self.others(View.read(self.api).leftovers()), _LEFT)
+            require_reader()
             upid = self._put(along)
         failed, offline = reloads.failures(self.api, upid) if upid else ([], [])
         if failed:

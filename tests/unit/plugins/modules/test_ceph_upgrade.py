@@ -11,6 +11,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.upgrade import run as ceph_release
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph_record, packages
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
@@ -334,3 +335,14 @@ def test_no_osd_is_restarted_without_a_manager(tmp_path):
     with pytest.raises(ProxmoxError, match="MGR_DOWN"):
         cluster.step("osd")
     assert len(cluster.writes) == cluster.kill_at
+
+
+@pytest.mark.parametrize("writes", [1, 3, 6, 7, 12, 13])
+def test_no_daemon_restarts_without_a_controller(cluster, monkeypatch, writes):
+    with monkeypatch.context() as patch:
+        patch.setattr(reader, "abandoned", lambda: len(cluster.writes) >= writes)
+        with pytest.raises(ProxmoxError, match="Ansible is no longer connected"):
+            cluster.upgrade()
+    assert cluster.writes == WRITES[:writes]
+    cluster.upgrade()
+    assert cluster.writes == WRITES

@@ -14,6 +14,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import status
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks, converge, links, steps
@@ -322,3 +323,13 @@ def test_guests_do_not_return_to_half_installed_packages(cluster):
     cluster.machine.path("/var/lib/dpkg/status").write_text("Package: a\nStatus: install ok unpacked\n")
     assert "pve1 has half-installed packages" in drain(cluster.api, state="absent")["msg"]
     assert cluster.api.writes == []
+
+
+def test_without_a_controller_ha_is_armed_but_not_disarmed(cluster, monkeypatch):
+    with monkeypatch.context() as patch:
+        patch.setattr(reader, "abandoned", lambda: True)
+        assert "Ansible is no longer connected" in cluster.gate("entered", step="network")["msg"]
+    assert (cluster.api.writes, cluster.record.read().steps) == ([], {})
+    cluster.passes("entered", step="network")
+    monkeypatch.setattr(reader, "abandoned", lambda: True)
+    assert cluster.passes("unlocked") == [ARM]

@@ -4,9 +4,12 @@
 
 """cluster_power and node_power on pve1 of three nodes. 110 (in HA), 111 and 120 are running, and 121 is stopped."""
 
+import re
+
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.control import start_order
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph_record, shutdown_record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
@@ -406,3 +409,22 @@ def test_next_hop_of_the_ssh_client(power, monkeypatch, route, hop):
     power.answers["ip -json route get 192.0.2.9"] = route
     power.answers[f"ip -json neighbor show {hop}"] = '[{"lladdr": "bc:24:11:00:00:0a"}]'
     assert controller.next_hop(power.machine) == {"bc:24:11:00:00:0a"}
+
+
+@pytest.mark.parametrize("writes", [0, 2, 3])
+def test_no_further_guest_is_shut_down_without_a_controller(power, monkeypatch, writes):
+    with monkeypatch.context() as patch:
+        patch.setattr(reader, "abandoned", lambda: len(power.api.writes) >= writes)
+        assert "Ansible is no longer connected" in power.stop()["msg"]
+    assert power.api.writes == STOP[:writes]
+    power.start()
+    assert power.running == [110, 111, 120]
+
+
+@pytest.mark.parametrize("state", ["idle", "off"])
+def test_node_is_not_stopped_without_a_controller(power, monkeypatch, state):
+    power.stop()
+    power.node("held")
+    monkeypatch.setattr(reader, "abandoned", lambda: True)
+    assert "Ansible is no longer connected" in power.node(state)["msg"]
+    assert not re.search("stop|poweroff|umount", str(power.commands))

@@ -354,3 +354,9 @@ def test_a_run_whose_ansible_is_gone_leaves_the_rest_to_the_next_one(api: StandI
     two = [DNS, {**DNS, "vmid": "121"}]
     assert "Ansible is no longer connected" in api.module(Container, config=two)["msg"]
     assert [given["vmid"] for _method, _path, given in calls(api)] == ["120"]
+
+
+@pytest.mark.parametrize("zero", [0, "0", 0.0, "0G"])
+def test_size_zero_needs_no_unit(api: StandIn, zero: Any) -> None:
+    api.module(Container, config=[{**DNS, "rootfs": {"storage": "tank", "size": zero}}])
+    assert calls(api)[0][2]["rootfs"] == "tank:0"

@@ -14,6 +14,9 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import connection
 from ansible_collections.baremetal.proxmox.plugins.module_utils.control import power, settling, start_order
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recorder, store
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Origin
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import converge, drain, ha
@@ -360,3 +363,61 @@ def test_guests_avoid_a_newer_node_from_which_they_could_not_return(api, newer, 
 def test_the_rule_for_all_others_may_come_first(api):
     manage(api, "ct:120")
     assert "container 120 dns has to keep running" in run(api, guests={"*": "interrupt", "dns": "keep"})["msg"]
+
+
+GONE = "Ansible is no longer connected"
+
+
+def test_no_drain_begins_without_a_controller(api, monkeypatch):
+    manage(api, "ct:120")
+    monkeypatch.setattr(reader, "abandoned", lambda: True)
+    result = run(api, **LONG)
+    assert GONE in result["msg"] and not result.get("changed")
+    assert (api.writes, maintenance.requests()) == ([], [])
+    assert_in_service(api)
+
+
+def test_ha_gets_no_order_if_the_controller_goes_during_the_wait_for_replication(api, monkeypatch):
+    manage(api, "ct:120")
+    orders, ask = [], maintenance.ask
+    monkeypatch.setattr(maintenance, "ask", lambda verb, node: orders.append(verb) or ask(verb, node))
+    monkeypatch.setattr(drain.runs, "await_idle", lambda *_: monkeypatch.setattr(reader, "abandoned", lambda: True))
+    result = run(api, **LONG)
+    assert GONE in result["msg"] and "restarted" not in result["msg"]
+    assert "enable" not in orders
+    assert_in_service(api)
+
+
+@pytest.mark.parametrize("last", ["110/migrate", "120/migrate"])
+def test_a_drain_is_undone_without_a_controller(api, monkeypatch, last):
+    monkeypatch.setattr(reader, "abandoned", lambda: any(call[1].endswith(last) for call in api.writes))
+    result = run(api, **LONG)
+    assert GONE in result["msg"] and "The drain was undone" in result["msg"]
+    assert not any("/111/" in path for _method, path, _params in api.writes)
+    assert_in_service(api)
+
+
+def test_the_history_of_an_undone_drain_names_what_ha_has_restarted(api, monkeypatch):
+    manage(api, "ct:120")
+    monkeypatch.setattr(store, "PMXCFS", api.pve)
+    monkeypatch.setattr(store, "log", lambda *_arguments: None)
+    monkeypatch.setenv(recorder.VARIABLE, recorder.Request(Origin("a1"), 1, "pve1", "node_maintenance").encode())
+    monkeypatch.setattr(reader, "abandoned", lambda: "pve1" in maintenance.notes()["nodes"] and node_of(120) != "pve1")
+    assert "The HA manager has restarted container 120 dns. The drain was undone" in run(api, **LONG)["msg"]
+    lines = [(str(one), one.state) for one in reading.read().records["a1"].changes()]
+    assert {("undo the drain of pve1", "done"), ("restart guest 120 dns", "done")} <= set(lines)
+    assert_in_service(api)
+
+
+def test_guests_do_not_return_without_a_controller(api, monkeypatch):
+    manage(api, "ct:120")
+    run(api, **LONG)
+    monkeypatch.setattr(reader, "abandoned", lambda: True)
+    assert GONE in run(api, state="absent", **LONG)["msg"]
+    assert (api.writes, maintenance.requests(), maintenance.notes()["nodes"]) == ([], [], ["pve1"])
+
+
+def test_no_migration_begins_if_the_controller_goes_during_the_wait_for_replication(api, monkeypatch):
+    monkeypatch.setattr(move.runs, "await_idle", lambda *_: monkeypatch.setattr(reader, "abandoned", lambda: True))
+    assert GONE in migrate(api, {"vmid": 120, "node": "pve3"}, restart=True)["msg"]
+    assert api.writes == []

@@ -12,10 +12,12 @@ import time
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recorder, store
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Origin
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.options import rebuild_time
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild import steps
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster, Killed
 
@@ -583,3 +585,11 @@ def test_entry_can_switch_the_filter_off(site):
     site.age()
     site.converge(VM | {"rebuild": ASKED, "networks": {"net0": {"bridge": "vmbr0", "firewall": False}}})
     assert "firewall=1" not in site.call("GET", f"{site.path(310)}/config")["net0"]
+
+
+def test_old_guest_stays_if_the_controller_goes_during_the_wait_for_a_backup(site, monkeypatch):
+    site.in_service(VM)
+    before = site.kept()
+    monkeypatch.setattr(steps, "await_backup", lambda *_: monkeypatch.setattr(reader, "abandoned", lambda: True))
+    assert "Ansible is no longer connected" in site.attempt(asked(VM))["msg"]
+    assert (site.writes, site.kept()) == ([], before)

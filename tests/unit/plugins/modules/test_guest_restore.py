@@ -12,6 +12,7 @@ import os
 import time
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.restorer import Restorer
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import (
     Killed,
@@ -500,3 +501,13 @@ def test_vmid_that_is_now_used_on_another_node_is_left_alone(site):
     site.call("POST", "/nodes/pve2/qemu", vmid=110, archive=volume)
     assert not site.restore()["changed"]
     assert 110 in site.guests() and site.holds(110, number=7) and not site.journal().restores
+
+
+def test_guest_is_not_replaced_if_the_controller_goes_during_the_trial(site, monkeypatch):
+    site.saved(110)
+    site.disk(110).write_bytes(b"later")
+    site.call("POST", "/nodes/pve1/qemu/110/status/start")
+    monkeypatch.setattr(reader, "abandoned", lambda: bool(site.writes))
+    assert "Ansible is no longer connected" in site.restore(110, **REPLACE)["msg"]
+    assert [call[:2] for call in site.writes] == [("POST", "/nodes/pve1/qemu"), ("DELETE", "/nodes/pve1/qemu/9000000")]
+    assert (site.disk(110).read_bytes(), site.journal().restores) == (b"later", {})

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_rollback import GuestRollback
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.snapshot import Snapshot
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
@@ -138,3 +139,10 @@ def test_what_stands_against_a_rollback_is_told_at_once(api: StandIn) -> None:
         " lock with 'pct unlock 120'",
         "guests[121].snapshot: no snapshot `frist`",
     ]
+
+
+def test_no_rollback_begins_without_a_controller(api: StandIn, monkeypatch: Any) -> None:
+    run(api, {"vmid": 110, "name": "now"})
+    monkeypatch.setattr(reader, "abandoned", lambda: True)
+    result = roll_back(api, {"vmid": 110, "snapshot": "now"}, allow_rollback=["110 web"])
+    assert "Ansible is no longer connected" in result["msg"] and api.writes == []

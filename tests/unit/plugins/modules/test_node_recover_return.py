@@ -5,6 +5,7 @@
 """HA, and what happens to the lost node pve3 afterwards: it is back, has a new boot disk, or never returns."""
 
 import json
+import re
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
@@ -334,3 +335,31 @@ def test_a_job_that_keeps_failing_holds_no_node_without_ha(site, monkeypatch):
     site.call("POST", "/nodes/pve1/replication/101-0/schedule_now")
     site.schedule()
     assert (site.recover()["warnings"], site.record()) == ([], State())
+
+
+@pytest.mark.parametrize("is_turned", [False, True])
+def test_a_guest_that_ha_has_put_on_its_replica_has_a_line(site, is_turned):
+    site.add_vm(101, "web", "tank")
+    site.add_vm(102, "at-home", "tank", node="pve1")
+    site.replicate("101-0", "pve1")
+    site.replicate("101-1", "pve2", age=60)
+    manage(site, 101, "pve3:2,pve1:1")
+    fail_over(site)
+    # a new job, which has never run
+    site.write("replication.cfg", site.read("replication.cfg") + "\nlocal: 102-0\n\ttarget pve3\n\tsource pve1\n")
+    if is_turned:
+        site.schedule()
+    for result in (site.recover(check=True), site.recover()):
+        (guest,) = result["guests"]
+        assert re.fullmatch(r"VM 101 web runs on pve1, from the replica of .* old\. HA has recovered it", guest["text"])
+        assert (guest["time"], guest["down"]) == (site.replicated["101-0"], False)
+
+
+def test_a_guest_that_is_left_to_ha_has_the_age_of_its_replica(site):
+    site.add_vm(101, "web", "tank")
+    site.replicate("101-0", "pve1")
+    manage(site, 101, "pve3:2,pve1:1")
+    site.kill("pve3", 600)
+    assert "is left to HA. On pve1, it goes on from the replica of" in site.preview()[101]["text"]
+    (guest,) = site.recover()["guests"]
+    assert "It is on pve1 now, from the replica of" in guest["text"] and guest["time"] == site.replicated["101-0"]

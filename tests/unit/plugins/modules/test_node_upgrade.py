@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import release, upgrade
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.modules import node_upgrade as module
@@ -328,3 +329,8 @@ def test_download_of_the_next_release_leaves_the_sources(machine, monkeypatch):
     calls = [*map(Call, commands), *(Call(" ".join([one, *release.TRY])) for one in commands)]
     assert not run(machine, monkeypatch, *calls, download_only=True, release="trixie")["failed"]
     assert machine.path("/etc/apt/sources.list").read_text() == sources
+
+
+def test_no_package_is_installed_if_the_controller_goes_during_the_preparation(machine, monkeypatch):
+    plan = Call(SIMULATE, stdout=PLAN, effect=lambda: monkeypatch.setattr(reader, "abandoned", lambda: True))
+    assert "Ansible is no longer connected" in run(machine, monkeypatch, Call(DPKG), Call(UPDATE), plan)["msg"]

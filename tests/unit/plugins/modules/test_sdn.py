@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ConnectionLost
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn import objects, staging
@@ -569,3 +570,11 @@ def test_what_8_does_not_know(tmp_path: Path, monkeypatch: Any) -> None:
     result = bad(api, zones=[{"zone": "tu", "type": "vxlan", "fabric": "f1"}])
     assert "zones[tu].fabric: requires Proxmox VE 9.0 or later, this is 8.4" in result["msg"]
     assert api.writes == []
+
+
+def test_the_network_is_not_reloaded_without_a_controller(api: StandIn, monkeypatch: Any) -> None:
+    monkeypatch.setattr(reader, "abandoned", lambda: bool(api.writes))
+    result = bad(api, zones=[{"zone": "new", "type": "simple"}])
+    assert "Ansible is no longer connected" in result["msg"]
+    assert ("PUT", "/cluster/sdn") not in [call[:2] for call in api.writes]
+    assert ("were rolled back" in result["msg"]) == (api.release != "8.4")

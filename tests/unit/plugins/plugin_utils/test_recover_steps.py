@@ -281,3 +281,13 @@ def test_the_edits_after_a_removal():
         "pve_ha_guests[ct:109]: remove it, because its guest is lost",
         "pve_ha_placement[web].nodes: remove the node",
     ]
+
+
+def test_a_failover_that_the_first_call_has_found_has_its_line():
+    guests = [
+        {"vmid": 112, "action": "failed_over", "text": "runs"},
+        {"vmid": 113, "action": "keep", "text": "a forecast"},
+    ]
+    run = after_survey(pve_recover_confirm="pve3", __pve_recover_guests={}, __pve_recover_hold={"guests": guests})
+    assert task(run, "recover.outcome").notes[0] == "runs."
+    assert "a forecast." not in task(run, "recover.outcome").notes

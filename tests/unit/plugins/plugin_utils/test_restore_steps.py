@@ -229,3 +229,13 @@ def test_site_with_a_proxy_reads_the_cluster_after_the_storages():
     assert "cluster" in call.arguments["gather"]
     (problem,) = step("base.check", **given, __pve_base_read={"node": {"cluster": {"name": "lab"}}}).problems
     assert "in the cluster 'lab'" in problem
+
+
+@pytest.mark.parametrize(("word", "vmids"), [("bak", [100, 102]), ("101", [101]), ("g3", [103])])
+def test_name_of_several_guests_means_those_with_a_backup(word, vmids):
+    known = usage(1, 1, 1, 1)
+    guests = known["__pve_drill_usage"]["guests"]
+    for guest in guests[:3]:
+        guest["name"] = "bak"
+    guests[1]["backup"] = guests[3]["backup"] = None
+    assert [call.item for call in step("drill.guests", pve_drill_guests=word, **known).calls] == vmids

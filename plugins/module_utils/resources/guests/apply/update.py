@@ -15,6 +15,7 @@ from dataclasses import replace
 from ....api.connection import Api
 from ....control import power
 from ....core.changes import Change
+from ....core.reader import require_reader
 from ....guests.guest import CONTAINER, VM, Guest, GuestKind
 from ....guests.options import parse_options
 from ....guests.values import get_text
@@ -87,6 +88,7 @@ def _apply_change(session: Session, change: Change, form: Form) -> None:
     _write_settings(session, change, plan, form)
     _write_pool(api, plan)
     if "lxc" in plan.changed:
+        require_reader()
         write_lines(api, plan.guest, plan.before.lxc, plan.to_set.lxc)
     if plan.is_unfinished or plan.vmid in session.new_vmids:
         prepare_first_start(api, plan.vmid)
@@ -184,6 +186,9 @@ def _apply_power_state(api: Api, plan: GuestPlan, *, is_outdated: bool) -> Guest
         return power.stop(api, guest, seconds)
     may_restart = plan.existing and plan.existing.running and plan.wanted.restart
     if may_restart and (is_outdated or _has_pending_changes(api, guest)):
+        # the next run could not tell that a restart for such a change is still due
+        if not is_outdated:
+            require_reader()
         return power.restart(api, guest, seconds)
     return guest
 

@@ -11,6 +11,7 @@ from dataclasses import replace
 from ....control import power, settling
 from ....control.tasks import await_backup
 from ....core.errors import ProxmoxError
+from ....core.reader import require_reader
 from ....guests.guest import Guest
 from ....guests.options import parse_options
 from ..apply.remove import destroy_guest
@@ -29,6 +30,7 @@ def destroy_old_guest(rebuild: Rebuild, attachments: Attachments, journal: Recor
         # the guests before this one may have taken long
         guest = settling.follow(api, rebuild.guest)[0]
         await_backup(api, guest)
+        require_reader()
         entry.write(journal, guest.vmid)
         if settling.follow(api, guest)[1].has_process:
             guest = power.stop(api, guest, parse_options(rebuild.old.values).startup.down)

@@ -17,7 +17,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import link_change, links
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.corosync import parse_conf
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors, reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands, files
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
@@ -286,3 +286,12 @@ def test_edit_by_somebody_else_is_not_overwritten(cluster, monkeypatch):
     with pytest.raises(errors.ProxmoxError, match="was changed in the meantime"):
         converge(nodes({0: 1, 1: 2}))
     assert cluster.file.read_text() == edited
+
+
+@pytest.mark.parametrize("is_broken", [False, True])
+def test_without_a_controller_only_a_failed_new_link_is_removed(cluster, monkeypatch, is_broken):
+    cluster.broken = {2} if is_broken else set()
+    monkeypatch.setattr(reader, "abandoned", lambda: bool(cluster.history))
+    with pytest.raises(errors.ProxmoxError, match="was removed" if is_broken else "Ansible is no longer connected"):
+        converge(nodes({0: 2}))
+    assert cluster.networks() == ({0: 1} if is_broken else {0: 1, 1: 2})

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors, reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import change as network_change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import guard as network_guard
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import nics, node, transaction
@@ -402,3 +402,10 @@ def test_the_file_of_a_machine_without_one(world: World) -> None:
     (world.root / "etc/network/interfaces").unlink()
     text = world.change([BRIDGE], check_mode=True)["diff"][0]["after"]
     assert text.startswith("auto lo\niface lo inet loopback\n\n") and text.endswith(f"\n{file.SOURCE}\n")
+
+
+def test_no_change_is_scheduled_without_a_controller(world: World, monkeypatch: Any) -> None:
+    monkeypatch.setattr(reader, "abandoned", lambda: True)
+    with pytest.raises(errors.ProxmoxError, match="Ansible is no longer connected"):
+        world.change([BRIDGE])
+    assert "systemd-run" not in [call[0] for call in world.cli.calls]

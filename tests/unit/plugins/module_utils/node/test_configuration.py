@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import configuration
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command
@@ -200,3 +201,13 @@ def test_the_reboot_is_told_until_it_happened(machine: Machine) -> None:
     assert converge(machine, again)["changed"] is False
     machine.path("/run/baremetal-proxmox/reboot-required").unlink()  # as a boot does
     assert converge(machine, part)["reboot_required"] == []
+
+
+def test_no_service_restarts_without_a_controller(machine: Machine, monkeypatch: Any) -> None:
+    restart = Refresh("chrony", Command(("systemctl", "restart", "chrony")))
+    settings = FILE, Setting("two", {"/etc/two": "new\n"}, refresh=[restart])
+    with monkeypatch.context() as patch:
+        slow = Call("apply", effect=lambda: patch.setattr(reader, "abandoned", lambda: True))
+        with pytest.raises(ProxmoxError, match="Ansible is no longer connected"):
+            converge(machine, *settings, calls=(slow,))
+    converge(machine, *settings, calls=(Call("systemctl restart chrony"),))
