@@ -61,7 +61,7 @@ def _claimed(machine: Machine, present: Sequence[Disk]) -> set[str]:
         for folder in (f"/etc/pve/nodes/{node}/qemu-server", f"/etc/pve/nodes/{node}/lxc"):
             files += [f"{folder}/{name}" for name in sysfs.names(machine, folder)]
     text = "\n".join(machine.read(path) or "" for path in files)
-    claimed = {sysfs.real(machine, path) for path in re.findall(r"/dev/[^\s,]+", text)}
+    claimed = {sysfs.real(machine, disks.current_name(machine, path)) for path in re.findall(r"/dev/[^\s,]+", text)}
     for disk in present:
         # a link leads to only one path of a LUN, and that of another node's multipath device to none
         digits = luns.wwn(disk.get("wwn") or "")

@@ -49,7 +49,8 @@ class BootDisk:
 
     def begun(self, machine: Machine, new: Disk | None) -> bool:
         """Whether all that a disk holds comes from an interrupted C(prepare)."""
-        if new is None or new.empty is None or machine.read(MARK) != _identity(new):
+        name, _space, traits = (machine.read(MARK) or "").partition(" ")
+        if new is None or new.empty is None or not new.is_named(name) or traits != _traits(new):
             return False
         rest = [one for one in new.contents if one["what"] not in ("partition_table", "partition")]
         return _layout(new) <= _layout(self.disk) and rest == self._formatted(new)
@@ -63,7 +64,7 @@ class BootDisk:
         """Makes an empty disk bootable. Returns the partition for the pool."""
         cli = machine.cli
         machine.path(MARKS).mkdir(parents=True, exist_ok=True)
-        write(machine.path(MARK), _identity(disk), 0o600)
+        write(machine.path(MARK), f"{disk.name} {_traits(disk)}", 0o600)
         cli.run(COPY_PARTITIONS, copy=f"--replicate={new}", source=self.disk.path)
         cli.run(NEW_IDENTITIES, disk=new)
         esp, pool = f"{new}-part{self.esp}", f"{new}-part{self.pool}"
@@ -77,8 +78,8 @@ class BootDisk:
         return pool
 
 
-def _identity(disk: Disk) -> str:
-    return f"{disk.name} {disk.facts.get('serial')} {disk.size}"
+def _traits(disk: Disk) -> str:
+    return f"{disk.facts.get('serial')} {disk.size}"
 
 
 def _layout(disk: Disk) -> set[tuple[int, str, int | None]]:

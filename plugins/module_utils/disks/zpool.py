@@ -17,6 +17,7 @@ from ..core.effects import MOVES_DATA
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
 from ..node.commands import Command
+from ..node.hardware.disks import current_name
 from ..node.machine import Machine
 from ..node.zfs import Member, guid, members, vdevs
 from .boot_disk import MARK, BootDisk
@@ -51,10 +52,10 @@ class PoolChange:
         return wording.entry(values, "add", f"{self.option} device to ZFS pool {self.pool.name}")
 
     def run(self, machine: Machine) -> None:
-        name = self.pool.name
+        name, devices = self.pool.name, [current_name(machine, device) for device in self.devices]
         try:
             if self.old:
-                old, [new] = guid(machine, name, self.old), self.devices
+                old, [new] = guid(machine, name, self.old), devices
                 new = self.model.prepare(machine, new, self.disk) if self.model and self.disk else new
                 machine.cli.run(REPLACE, pool=name, old=old, new=new)
                 if self.model:
@@ -63,7 +64,7 @@ class PoolChange:
             mirror = ["mirror"] if len(self.devices) > 1 and self.option != "cache" else []
             # zpool accepts no mirror beside dRAID without it, whatever its redundancy (check_replication)
             force = ["-f"] if self.option == "special" and str(self.pool.raidlevel).startswith("draid") else []
-            machine.cli.run(ADD, arguments=[*force, name, self.option, *mirror, *self.devices])
+            machine.cli.run(ADD, arguments=[*force, name, self.option, *mirror, *devices])
         except ProxmoxError as error:
             error.message = f"config[{name}].{self.option}: {error.message}"
             raise

@@ -19,6 +19,7 @@ from ..core.effects import MOVES_DATA
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
 from ..node.commands import Command
+from ..node.hardware.disks import current_name
 from ..node.machine import Machine
 from ..node.zfs import Member, Vdev, guid, members
 from .boot_disk import MARK, BootDisk
@@ -45,8 +46,9 @@ class NewVdev:
         )
 
     def run(self, machine: Machine) -> None:
+        devices = [current_name(machine, device) for device in self.devices]
         try:
-            machine.cli.run(ADD, pool=self.pool.name, level=self.level, devices=self.devices, timeout=300)
+            machine.cli.run(ADD, pool=self.pool.name, level=self.level, devices=devices, timeout=300)
         except ProxmoxError as error:
             error.message = f"config[{self.pool.name}].devices: {error.message}"
             raise
@@ -73,8 +75,8 @@ class Attachment:
 
     def run(self, machine: Machine) -> None:
         try:
-            old = guid(machine, self.pool.name, self.member)
-            new = self.model.prepare(machine, self.device, self.disk) if self.model else self.device
+            old, device = guid(machine, self.pool.name, self.member), current_name(machine, self.device)
+            new = self.model.prepare(machine, device, self.disk) if self.model else device
             machine.cli.run(ATTACH, pool=self.pool.name, old=old, new=new, timeout=300)
             if self.model:
                 machine.path(MARK).unlink(missing_ok=True)

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from ...module_utils.node.interfaces import stack
+from ..disks import losing_names
 from ..preflight.probes import Member, probes_from
 from ..validation.raw import plain
 from . import rejoining, storage
@@ -89,6 +90,8 @@ def probe(host: Host) -> Work:
         "rejoining": rejoining.is_rejoining(host),
         **disk_results(host),
     }
+    if losing_names.at_risk(host.result(_FACTS)["facts"].get("disks", ())):
+        declared["ata_names"] = losing_names.in_inventory(values.get)
     probes = {"targets": wanted.targets, "names": wanted.names, "addresses": wanted.addresses}
     yield Call({**plain(probes), "declared": declared})
 

@@ -166,6 +166,7 @@ REGISTERED = {
     "__pve_survivors",
     "__pve_turn",
     "__pve_upgrade_backups",
+    "__pve_upgrade_disks",
     "__pve_upgrade_done",
     "__pve_upgrade_download",
     "__pve_upgrade_download_others",

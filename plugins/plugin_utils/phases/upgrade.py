@@ -13,6 +13,7 @@ from ...module_utils.core.changes import refuse
 from ...module_utils.core.effects import INTERRUPTS, Change
 from ...module_utils.core.findings import Finding, listed
 from ...module_utils.core.grouping import some
+from ..disks import losing_names
 from ..updates import request, saved_plan
 from ..validation.raw import plain
 from . import debian, gate, hooks
@@ -175,6 +176,25 @@ def look(host: Host) -> Work:
 def finish(host: Host) -> Work:
     if found(host)["unfinished"]:
         yield from _fixed(host, saved_plan.NODE, finish_only=True)
+
+
+def _names_at_risk(host: Host) -> list[str]:
+    if not any(one["name"] == losing_names.PACKAGE and not one["from"] for one in found(host).get("packages", ())):
+        return []
+    return losing_names.in_inventory(host.values.get)
+
+
+@PHASE.step("node_facts", reads=True)
+def disks(host: Host) -> Work:
+    if _names_at_risk(host):
+        yield Call({"gather": ["disks"]})
+
+
+@PHASE.step(reads=True)
+def disk_names(host: Host) -> Work:
+    present = host.answer("upgrade.disks").get("facts", {}).get("disks", ())
+    for problem in losing_names.problems(_names_at_risk(host), present):
+        yield Note(f"{host.name}: {problem}. {losing_names.HINT}.")
 
 
 @PHASE.step("node_upgrade", reads=True)

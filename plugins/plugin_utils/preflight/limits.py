@@ -42,6 +42,7 @@ FINDINGS: Mapping[str, str] = {
     "disk_health": FAIL,
     "disk_wear": WARN,
     "disk_unique": FAIL,
+    "disk_name_lasts": WARN,
     "datastore_device_exists": FAIL,
     "storage_device_usable": FAIL,
     # Ceph

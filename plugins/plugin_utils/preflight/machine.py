@@ -16,7 +16,9 @@ from ...module_utils.ceph.osd.options import read_fsids
 from ...module_utils.ceph.osd.take_back import NEVER_WIPES
 from ...module_utils.core.findings import Finding
 from ...module_utils.node import architectures
+from ...module_utils.node.hardware.disk_names import meant_by
 from ..common.switches import read_switch
+from ..disks import losing_names
 from .limits import GIB, Machine, number
 
 # The rest is reserved for firmware, the kernel image and the crash kernel
@@ -292,15 +294,15 @@ def _interrupted(machine: Machine, disk: dict[str, Any], key: str) -> bool:
 
 
 def find(machine: Machine, name: str | None) -> dict[str, Any] | None:
-    """The disk with a device name or a stable path."""
-    return next(
-        (
-            disk
-            for disk in machine.facts["disks"]
-            if name in (disk["device"], *disk["by_id"], *disk["by_path"]) and name is not None
-        ),
-        None,
-    )
+    """The disk with a device name or a stable path, also one that it had with other udev rules."""
+    present = machine.facts["disks"]
+    named = [disk for disk in present if name in (disk["device"], *disk["by_id"], *disk["by_path"])]
+    return named[0] if named else meant_by(str(name), present)
+
+
+def disk_names(machine: Machine) -> Iterator[Finding]:
+    for problem in losing_names.problems(machine.declared.get("ata_names", ()), machine.facts["disks"]):
+        yield machine.finding("disk_name_lasts", problem, losing_names.HINT)
 
 
 def label(disk: dict[str, Any]) -> str:
@@ -321,4 +323,4 @@ def clock(machine: Machine) -> Iterator[Finding]:
         yield machine.finding("clock_synchronized", problem, warning=True)
 
 
-CHECKS: tuple[Check, ...] = (system, processor, memory, filesystems, disks, osds, clock)
+CHECKS: tuple[Check, ...] = (system, processor, memory, filesystems, disks, disk_names, osds, clock)

@@ -14,3 +14,10 @@
 - name: Include the new libraries in the upgrade
   ansible.builtin.include_tasks: search.yml
   when: __pve_upgrade_libraries is changed and not ansible_check_mode
+
+- name: Read the disks if the upgrade changes their names
+  baremetal.proxmox.step: {name: upgrade.disks}
+  register: __pve_upgrade_disks
+
+- name: Name the disks that can lose the name that the inventory has
+  baremetal.proxmox.step: {name: upgrade.disk_names}

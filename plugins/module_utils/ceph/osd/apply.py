@@ -17,6 +17,7 @@ from ...core.errors import CliError, ConnectionLost, ProxmoxError, TaskError
 from ...core.history import recording
 from ...core.reader import require_reader
 from ...core.wait import Deadline
+from ...node.hardware.disks import current_name
 from ...node import commands
 from ..connection import Ceph, CephError
 from ..health import CephWait
@@ -120,6 +121,7 @@ class Applier:
         for disk in [step.disk, *(disk for disk in beside if disk and (disk.empty or disk.path in self._wiped()))]:
             self.safety.marks.add(disk)
         form = step.entry.form()
+        form |= {key: current_name(self.machine, form[key]) for key in ("dev", "db_dev", "wal_dev") if form.get(key)}
         deadline = Deadline(self.timeout)
 
         def attempt() -> tuple[bool, Any]:

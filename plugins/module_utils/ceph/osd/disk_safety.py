@@ -48,14 +48,14 @@ class Marks:
             return {}
 
     def has(self, disk: Disk) -> bool:
-        return self.read().get(disk.name) == disk.size
+        return any(disk.is_named(name) and size == disk.size for name, size in self.read().items())
 
     def add(self, disk: Disk) -> None:
         self._write(self.read() | {disk.name: disk.size})
 
     def remove(self, disks: Iterable[Disk]) -> None:
-        known = self.read()
-        left = {name: size for name, size in known.items() if name not in {disk.name for disk in disks}}
+        known, done = self.read(), list(disks)
+        left = {name: size for name, size in known.items() if not any(disk.is_named(name) for disk in done)}
         if left != known:
             self._write(left)
 

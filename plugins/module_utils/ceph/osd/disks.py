@@ -21,6 +21,7 @@ from ...node import commands
 from ...node.hardware import bluestore, sysfs
 from ...node.hardware import disks as hardware
 from ...node.hardware.devices import Devices
+from ...node.hardware.disk_names import meant_by
 from ...node.machine import Machine
 
 # Names that prepare.py and PVE/API2/Ceph/OSD.pm give to volumes; only a block volume has the UUID of the OSD itself
@@ -75,6 +76,10 @@ class Disk:
     @property
     def name(self) -> str:
         return self.facts["stable_id"] or self.path
+
+    def is_named(self, name: str) -> bool:
+        """Whether a record means this disk. Its preferred name may have changed since."""
+        return name in (self.name, *self.facts.get("by_id", ())) or meant_by(name, [self.facts]) is not None
 
     @property
     def size(self) -> int:
@@ -135,14 +140,14 @@ class Disks:
 
     def real(self, path: str) -> str:
         """The current kernel name."""
-        return sysfs.real(self.machine, path)
+        return sysfs.real(self.machine, hardware.current_name(self.machine, path))
 
     def find(self, path: str) -> Disk | None:
         """The whole disk that a path leads to."""
         return self.all.get(self.real(path))
 
     def exists(self, path: str) -> bool:
-        return self.machine.path(path).exists()
+        return self.machine.path(self.real(path)).exists()
 
     def problem(self, path: str) -> str | None:
         """Why a path cannot stand for a whole disk."""

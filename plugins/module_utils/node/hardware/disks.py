@@ -18,25 +18,12 @@ from ..commands import value as option
 from ..machine import Machine, Unreadable
 from . import contents, sysfs
 from .devices import DISK, Devices
+from .disk_names import CHANGING, meant_by, preferred
 from .smart import alarms, counters, mirrored_wear
 
 SECTOR = 512  # unit of /sys/block/*/size
 # prefixes of by-id names that depend on the content of the disk
 CONTENT_NAMES = ("dm-", "md-", "lvm-")
-# by-id names in order of preference; among equals, the shortest wins, without a namespace or LUN at the end
-PREFERENCE = (
-    r"nvme-(?!eui\.|nvme\.|uuid\.)",
-    r"ata-",
-    r"scsi-(?=S)",
-    r"scsi-",
-    r"virtio-",
-    r"sas-",
-    r"mmc-",
-    r"wwn-",
-    r"nvme-",
-    r"usb-",
-    r"",
-)
 # parts of the disk's path in /sys
 TRANSPORTS = (
     (r"/usb\d+/", "usb"),
@@ -83,13 +70,16 @@ def disks(machine: Machine, devices: Devices, *, smart: bool = True) -> list[dic
     links = {kind: _links(machine, kind) for kind in ("by-id", "by-path")}
     usage = contents.Usage.read(machine, devices, nodes)
     found = sorted((path, number) for number, path in nodes.items() if DISK.fullmatch(path))
+    wwns = [_udev(machine, number).get("ID_WWN") for _path, number in found]
 
     def one(item: tuple[str, str]) -> dict[str, Any]:
         path, number = item
         base = sysfs.real(machine, f"/sys/dev/block/{number}")
         disk = _identity(machine, path, number, base)
         by_id = _stable(links["by-id"], path)
-        disk |= {"by_id": by_id, "by_path": links["by-path"].get(path, []), "stable_id": preferred(by_id)}
+        # cheap disks repeat their WWN
+        stable_id = preferred(by_id, wwn_first=_is_renamed_by_udev(disk, base) and wwns.count(disk["wwn"] or "") < 2)
+        disk |= {"by_id": by_id, "by_path": links["by-path"].get(path, []), "stable_id": stable_id}
         supported = smart and disk["transport"] not in NO_SMART
         disk |= {"smart": smart_health(machine, path) if supported else None}
         return disk | contents.inspect_disk(usage, path, number, base, disk["size"])
@@ -172,14 +162,25 @@ def _stable(links: Mapping[str, list[str]], path: str) -> list[str]:
     return [link for link in links.get(path, []) if not link.rpartition("/")[2].startswith(CONTENT_NAMES)]
 
 
-def preferred(by_id: list[str]) -> str | None:
-    """The name to use in an inventory, None for a disk without a unique name."""
+def current_name(machine: Machine, path: str) -> str:
+    """Return the path, or the present name of its disk or partition if udev no longer gives it that one."""
+    if not path.startswith(CHANGING) or machine.path(path).exists():
+        return path
+    whole = re.sub(r"-part\d+$", "", path)
+    links, present = _links(machine, "by-id"), []
+    for number in sysfs.names(machine, "/sys/dev/block"):
+        device = f"/dev/{sysfs.target(machine, f'/sys/dev/block/{number}')}"
+        if DISK.fullmatch(device):
+            base = sysfs.real(machine, f"/sys/dev/block/{number}")
+            present.append(_identity(machine, device, number, base) | {"by_id": _stable(links, device)})
+    disk = meant_by(whole, present)
+    name = disk and preferred(disk["by_id"], wwn_first=True)
+    return f"{name}{path.removeprefix(whole)}" if name else path
 
-    def rank(link: str) -> tuple[int, int, str]:
-        name = link.rpartition("/")[2]
-        return next(index for index, start in enumerate(PREFERENCE) if re.match(start, name)), len(name), name
 
-    return min(by_id, key=rank, default=None)
+def _is_renamed_by_udev(disk: Mapping[str, Any], base: str) -> bool:
+    """Whether it is a SATA disk behind a controller that presents it as a SCSI disk."""
+    return disk["vendor"] == "ATA" and disk["transport"] != "usb" and not re.search(r"/ata\d+/", base)
 
 
 def _smartctl(

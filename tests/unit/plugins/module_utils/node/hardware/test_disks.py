@@ -47,7 +47,7 @@ def test_a_sata_disk_behind_a_sas_controller(tree: Tree) -> None:
     assert disk["wwn"] == "0x5000c500a1b2c3d4"
     assert disk["sector"] == {"logical": 512, "physical": 4096}
     assert disk["by_id"] == ["/dev/disk/by-id/ata-ST4000_ZC1", "/dev/disk/by-id/wwn-0x5000c500a1b2c3d4"]
-    assert disk["stable_id"] == "/dev/disk/by-id/ata-ST4000_ZC1"
+    assert disk["stable_id"] == "/dev/disk/by-id/wwn-0x5000c500a1b2c3d4"
     assert disk["by_path"] == ["/dev/disk/by-path/pci-0000:65-sas-phy0"]
     assert disk["size"] == 64 << 20
 
