@@ -157,6 +157,7 @@ osd dump:
         pg_num: int
         pg_num_target: int
         pg_autoscale_mode: str
+        flags_names: str
         erasure_code_profile: str
         application_metadata: {"*": {"*": str}}
         options: {target_size_bytes: int, target_size_ratio: float, pg_num_min: int}

@@ -2425,12 +2425,12 @@
       '10.0.0.0/33'
     - >-
       pve1, pve2, pve3: pve_firewall_aliases[9lives].name: expected a name of letters, digits, '-' and '_', starting
-      with a letter, found '9lives'
+      with a letter (2 to 64 characters), found '9lives'
     - >-
       pve1, pve2, pve3: pve_firewall_aliases[none].cidr: required for a new firewall alias
     - >-
       pve1, pve2, pve3: pve_firewall_ipsets[Admins].name: expected a name of lower-case letters, digits, '-' and '_',
-      starting with a letter, found 'Admins'
+      starting with a letter (2 to 64 characters), found 'Admins'
     - >-
       pve1, pve2, pve3: pve_firewall_ipsets[all].members[0].cidr: 0.0.0.0/0 is not allowed in an IP set
     - >-

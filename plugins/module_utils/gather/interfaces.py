@@ -10,6 +10,7 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
+from ..network.interfaces.address_checks import warn_of_empty_prefix
 from ..network.interfaces.checks import check_interfaces
 from ..network.interfaces.plan import InterfacesPlan, gather_interfaces, plan_interfaces
 from ..node.interfaces.file import Interface, kind_of, parse
@@ -33,6 +34,7 @@ def adoptable(
             break
         reasons |= more
     notes = [f"{name} is left out and stays as it is: {reason}" for name, reason in reasons.items()]
+    notes += [f"{item['name']}: {finding}" for item in config for finding in warn_of_empty_prefix(item)]
     for name, lines in sorted(kept.items()):
         problem = "no option for" if name in listed else _unreadable(document.interfaces[name], physical)
         notes.append(f"{name}: {problem}: {_shown(lines)}. The lines stay")

@@ -106,7 +106,10 @@ class BackupJob(Resource):
     options = losses.OPTIONS
     # jobs that were created without a name have a UUID, and those that Proxmox has moved from vzdump.cron their last ID
     key = Field(
-        "id", "Job ID.", pattern=r"[A-Za-z0-9][A-Za-z0-9_-]+|[0-9a-f]{40}:\d+", meaning="letters, digits, '-' and '_'"
+        "id",
+        "Job ID.",
+        pattern=r"[A-Za-z0-9][A-Za-z0-9_-]+|[0-9a-f]{40}:\d+",
+        meaning="at least two letters, digits, '-' and '_', beginning with a letter or digit",
     )
     fields = (
         Field("schedule", "Calendar event, such as V(mon..fri 02:30) or V(*-*-1 03:00).", CALENDAR, required=True),

@@ -47,7 +47,7 @@ _HOST: dict[str, Any] = {
 }
 _LVM_NAME: dict[str, Any] = {
     "pattern": r"[A-Za-z0-9][A-Za-z0-9_.-]*[A-Za-z0-9]",
-    "meaning": "a name that LVM in Proxmox takes",
+    "meaning": "at least two letters, digits, '.', '-' and '_', beginning and ending with a letter or digit",
 }
 _ABSOLUTE: dict[str, Any] = {"pattern": r"/[^;()]+", "meaning": "an absolute path"}
 # PBSPlugin.pm, activate_storage
@@ -394,7 +394,12 @@ class Storage(Resource):
             stored=Place(read_keyring),
         ),
         Field("fuse", "Mount CephFS through FUSE instead of the kernel client.", BOOL, default=False),
-        Field("fs-name", "Name of the CephFS.", pattern=r"[A-Za-z][A-Za-z0-9_-]+", meaning="the name of a CephFS"),
+        Field(
+            "fs-name",
+            "Name of the CephFS.",
+            pattern=r"[A-Za-z][A-Za-z0-9_-]+",
+            meaning="at least two letters, digits, '-' and '_', beginning with a letter",
+        ),
         Field("blocksize", "Block size of new ZFS volumes, a power of two such as V(16k).", SIZE),
         Field("sparse", "Use thin provisioning for ZFS volumes.", BOOL, default=False),
         Field(

@@ -16,6 +16,7 @@ import yaml
 from ...module_utils.core.kinds import split_list
 from ...module_utils.gather import resources
 from ...module_utils.node.settings import OF_BACKUP_SERVER
+from ..common.yaml_quotes import choose_quotes
 
 # Variables of the connection, which no host reports
 CONNECTION = (
@@ -81,7 +82,7 @@ def _text(dumper: yaml.SafeDumper, data: str) -> yaml.Node:
         return dumper.represent_scalar("tag:yaml.org,2002:str", data, style='"')
     lines = data.split("\n")
     literal = len(lines) > 1 and not any(line != line.rstrip() for line in lines) and not data.startswith((" ", "\n"))
-    return dumper.represent_scalar("tag:yaml.org,2002:str", data, style="|" if literal else None)
+    return dumper.represent_scalar("tag:yaml.org,2002:str", data, style="|" if literal else choose_quotes(data))
 
 
 def _reference(dumper: yaml.SafeDumper, data: Reference) -> yaml.Node:

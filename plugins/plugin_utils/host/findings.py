@@ -67,7 +67,11 @@ def host_problems(node: NodeInfo, wanted: Candidate, releases: Sequence[str], *,
         findings.append(Finding(f"{role}_name", f"expected {identifiers.NODE_MEANING}, found '{name}'"))
     elif node["proxmox"]["installed"] and node["hostname"] != name:
         problem = f"expected '{node['hostname']}', found '{name}'"
-        findings.append(Finding(f"{role}_name", problem, "Proxmox VE nodes cannot be renamed"))
+        hint = (
+            f"Proxmox VE nodes cannot be renamed. To keep the node's name, set {role}_name: {node['hostname']}."
+            " For a new name, see 'Rename a node' in docs/hardware.md"
+        )
+        findings.append(Finding(f"{role}_name", problem, hint))
     # an installed host also works with an outdated entry in /etc/hosts, but cannot join a cluster with it
     kept = node.get("resolves_to", []) if installed and (node["cluster"]["name"] or not wanted.cluster_name) else []
     owned = node.get("addresses") or []

@@ -11,6 +11,7 @@ import sys
 
 import yaml
 
+from ..common.yaml_quotes import choose_quotes
 from .document import TEMPLATE
 
 _BOOLEANS = (("no", "yes"), ("off", "on"), ("False", "True"))
@@ -28,7 +29,9 @@ def _text(dumper: yaml.SafeDumper, data: str) -> yaml.Node:
     """Escapes keep it on one line, so that it fits at any indentation."""
     if TEMPLATE.search(data):
         return dumper.represent_scalar("!unsafe", data, style='"')
-    return dumper.represent_scalar("tag:yaml.org,2002:str", data, style=None if data.isprintable() else '"')
+    return dumper.represent_scalar(
+        "tag:yaml.org,2002:str", data, style=choose_quotes(data) if data.isprintable() else '"'
+    )
 
 
 _Dumper.add_representer(str, _text)

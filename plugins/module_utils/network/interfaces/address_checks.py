@@ -65,6 +65,13 @@ def single(item: Mapping[str, Any]) -> Iterator[Finding]:
     yield from _routes(item)
 
 
+def warn_of_empty_prefix(item: Mapping[str, Any]) -> Iterator[Finding]:
+    for address in addresses(item):
+        if address.network.prefixlen == 0:
+            problem = f"{address} has the prefix 0, which describes no network"
+            yield Finding("addresses", problem, "Give it the prefix of its subnet", warning=True)
+
+
 def _assigned(text: str) -> Iterator[Finding]:
     parsed = _interface(text)
     if parsed is None or "/" not in text:

@@ -189,7 +189,12 @@ class Realm(DirectoryRealm, AccessResource):
             stored=Place(in_file("/etc/pve/priv/realm/{}.pw")),
         ),
         Field("domain", "Active Directory domain.", pattern=r"\S+", meaning="a domain"),
-        Field("user_attr", "Attribute with the user name.", pattern=r"\S{2,}", meaning="an attribute name"),
+        Field(
+            "user_attr",
+            "Attribute with the user name.",
+            pattern=r"\S{2,}",
+            meaning="an attribute name of at least two characters",
+        ),
         Field("filter", "LDAP filter for users.", narrow=True),
         Field(
             "sync_attributes",
@@ -341,7 +346,7 @@ class RealmSyncJob(AccessResource):
         "id",
         "Job ID.",
         pattern=r"[A-Za-z][A-Za-z0-9_-]{1,63}",
-        meaning="a job ID (letters, digits, '-' and '_', starting with a letter)",
+        meaning="a job ID (2 to 64 letters, digits, '-' and '_', starting with a letter)",
     )
     fields = (
         Field("realm", "Realm of type V(ad) or V(ldap).", refers=Realm, required=True, fixed=True),

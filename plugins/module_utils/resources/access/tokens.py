@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
@@ -19,6 +20,7 @@ from urllib.parse import quote
 from ...core import installed, lasting
 from ...core.effects import DESTROYS
 from ...core.errors import ConnectionLost, InputError
+from ...core.expiry import describe_expiry
 from ...core.findings import Finding, Invalid
 from ...core.kinds import BOOL, PATH
 from ...core.resource import Field, Item, Reference
@@ -107,6 +109,14 @@ class ApiToken(Held):
                 yield change.finding("secret_file", f"{file} {lasting.WITH_THE_JOB}", warning=True)
             if change.key == api.user and "regenerate" in change.to_set:
                 yield change.finding("regenerate", "this connection uses the token and would lose access")
+
+    def cautions(self, state: Any, places: Mapping[str, str]) -> Iterable[Finding]:
+        tokens = state.items(type(self))
+        for name, place in places.items():
+            expiry = describe_expiry(tokens[name].get("expire") or 0, time.time())
+            if expiry and tokens[name].get("enable") is not False:
+                hint = "Set a later date, or remove the token"
+                yield Finding(f"{place}.expire", f"the token {expiry}", hint, warning=True)
 
     def address(self, identity: str) -> str:
         user, name = split_token(identity)

@@ -16,6 +16,7 @@ from typing import Any
 from ...core.changes import refuse
 from ...core.findings import Finding, expected, listed, missing
 from ...core.resource import Field, Item, Variant
+from . import omissions
 from .common import CephResource, other_keys
 
 _TYPES = {1: "replicated", 3: "erasure"}
@@ -146,6 +147,10 @@ class CrushRule(CephResource):
     def foreign(self, row: Mapping[str, Any]) -> bool:
         """Proxmox and Ceph create a rule for each erasure-coded pool, with the name of the pool."""
         return row["name"] in row["pools"]
+
+    def describe_omissions(self, items: Sequence[Item], present: Mapping[str, Any]) -> Iterable[str]:
+        for item in items:
+            yield from omissions.of_placement(f"{self.name} '{item['name']}'", item)
 
     def precious(self, row: Mapping[str, Any]) -> str | None:
         return f"it is used by pool {listed(row['pools'])}" if row["pools"] else None

@@ -26,6 +26,7 @@ from ...core.resource import Field, Item
 from ...core.wait import Deadline
 from ...node import ceph_keys
 from ...view.cluster import ClusterView
+from . import pool_flags
 from .common import REMOVE_STORAGES, CephResource, name_taken, other_keys, other_storages
 from .pool_defaults import completed, default_sizes
 from .pools import CephPool
@@ -157,7 +158,12 @@ class CephFs(CephResource):
             if change.action == "delete":
                 pools = listed(change.present.raw["pools"])
                 notice = change.finding("", f"removed with all data in its pools {pools}", warning=True)
-                yield from list(self._in_use(api, change)) or [notice]
+                own = [
+                    one for one in api.command("osd dump")["pools"] if one["pool_name"] in change.present.raw["pools"]
+                ]
+                yield from [*pool_flags.check_removal(change, pool_flags.read(own)), *self._in_use(api, change)] or [
+                    notice
+                ]
 
     @staticmethod
     def _is_on(storage: Mapping[str, Any], name: str) -> bool:

@@ -33,7 +33,7 @@ from ...core.resource import Field, Item
 from ...node import ceph_keys
 from ...view.cluster import ClusterView
 from ..relations.cluster_state import State
-from . import autoscaler
+from . import autoscaler, omissions, pool_flags
 from .common import REMOVE_STORAGES, CephResource, name_taken, other_keys, other_storages
 from .crush_rules import CrushRule
 from .pool_defaults import API_SIZES, AUTOSCALER_HINTS, completed, default_sizes
@@ -149,7 +149,7 @@ class CephPool(CephResource):
 """
 
     path = "/nodes/{node}/ceph/pool"
-    harmless = (*_TUNING, *_QUOTAS)
+    harmless = (*_TUNING, *_QUOTAS, *pool_flags.NAMES)
     reported = ("pools", "metadata_hints", "storages", "applications", "half")
     key = Field(
         "name",
@@ -314,6 +314,7 @@ class CephPool(CephResource):
             "half": name not in names and len(pools) == 1,
             "unsupported": self._unsupported(pools),
             **{quota: data[quota] for quota in _QUOTAS if data.get(quota)},
+            **pool_flags.read(pools),
         }
         row |= {option: value for option, value in options.items() if option not in (*row, "target_size_bytes")}
         if metadata["type"] != _ERASURE:
@@ -367,6 +368,13 @@ class CephPool(CephResource):
     def not_adopted(self, row: Mapping[str, Any]) -> str | None:
         others = sorted(set(row["applications"]) - _OF_DAEMONS) if self.foreign(row) else []
         return f"the application {listed(others)} is not supported by this collection" if others else None
+
+    def describe_omissions(self, items: Sequence[Item], present: Mapping[str, Any]) -> Iterable[str]:
+        for item in items:
+            yield from omissions.of_placement(f"{self.name} '{item['name']}'", item.get("erasure_coding") or {})
+        for _name, pool in sorted(present.items()):
+            if not (self.in_inventory(pool.raw) or self.not_adopted(pool.raw)):
+                yield from omissions.of_unlisted_pool(pool.raw, self.harmless, default_sizes({}))
 
     # -- planning
 
@@ -464,8 +472,10 @@ class CephPool(CephResource):
         for change in changes:
             if change.to_set.get("add_storages"):
                 yield from name_taken(api, change, "add_storages", self._is_on)
+            if change.action == "update":
+                yield from pool_flags.check_update(change, change.present.raw, change.present.raw["pools"])
             if change.action == "delete":
-                yield from self._in_use(api, change)
+                yield from list(pool_flags.check_removal(change, change.present.raw)) or self._in_use(api, change)
 
     def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
         pools = state.items(CephPool)

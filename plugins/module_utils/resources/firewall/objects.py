@@ -203,7 +203,7 @@ class Alias(_Named):
         "Name of the alias. Names are case-insensitive.",
         Kind("name", lambda value: STR.read(value).strip().lower(), str),
         pattern=rf"(?=.{{2,64}}$){NAME}",
-        meaning="a name of letters, digits, '-' and '_', starting with a letter",
+        meaning="a name of letters, digits, '-' and '_', starting with a letter (2 to 64 characters)",
     )
     fields = (
         Field(
@@ -268,7 +268,12 @@ class IpSet(_Collection):
 """
 
     path = f"{CLUSTER}/ipset"
-    key = Field("name", "Name of the IP set, in lower case.", pattern=rf"(?=.{{2,64}}$){LOWER}", meaning=LOWER_MEANING)
+    key = Field(
+        "name",
+        "Name of the IP set, in lower case.",
+        pattern=rf"(?=.{{2,64}}$){LOWER}",
+        meaning=f"{LOWER_MEANING} (2 to 64 characters)",
+    )
     fields = (
         Field("comment", "Comment."),
         Field(
@@ -364,7 +369,7 @@ class SecurityGroup(_Collection, WithLists):
         "group",
         "Name of the security group, in lower case, at most 18 characters.",
         pattern=rf"(?=.{{2,18}}$){LOWER}",
-        meaning=f"{LOWER_MEANING}, at most 18 characters",
+        meaning=f"{LOWER_MEANING}, at most 18 characters and at least two",
     )
     fields = (
         Field("comment", "Comment."),

@@ -30,7 +30,7 @@ from ..postponed_guests import postpone_guests
 from ..relations import guest_vlans
 from ..sdn.objects import Vnet
 from ..storage import Storage
-from .checks.items import advise_on_item, check_item
+from .checks.items import advise_on_item, check_balloon, check_item
 from .image_files.snippets import GuestSnippet
 from .images import GuestImage
 from .options.consent import explain_stale_consent
@@ -221,7 +221,8 @@ class ManagedGuest(GuestDefinition):
 
     def advice(self, item: Item) -> Iterable[Finding]:
         """Return the warnings about a whole item."""
-        return advise_on_item(parse_options(item))
+        options = parse_options(item)
+        return [*advise_on_item(options), *check_balloon(options)]
 
     def cautions(self, state: Any, places: Mapping[str, str]) -> Iterable[Finding]:
         return guest_vlans.findings(state, places)

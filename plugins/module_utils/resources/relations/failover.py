@@ -142,8 +142,8 @@ def of_ha_guest(
     """Warn of what a guest lacks on one of the C(allowed) nodes. C(jobs): all replication jobs."""
     vmid = sid.partition(":")[2]
     guest = Equipment.find(state, vmid)
-    pinned_to_one = is_pinned_by_user and len(allowed) == 1 < len(state.nodes())
-    if guest is None or pinned_to_one:
+    stays_on_one_node = len(state.nodes()) == 1 or (is_pinned_by_user and len(allowed) == 1)
+    if guest is None or stays_on_one_node:
         return
     targets = _list_targets(jobs, vmid)
     local = _local_volumes(state, guest)

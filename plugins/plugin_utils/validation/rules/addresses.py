@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ....module_utils.core.findings import Finding
+from ....module_utils.network.interfaces.address_checks import warn_of_empty_prefix
 from ....module_utils.network.interfaces.checks import check_interfaces
 from ....module_utils.network.interfaces.mtu import effective
 from ....module_utils.network.interfaces.options import INTERFACE
@@ -269,6 +270,9 @@ def interface_list(host: Host, variable: str, state: str) -> Iterator[Finding]:
         findings = [one.inside(variable) for one in found]
         yield from (replace(finding, host=host.name) for finding in findings)
         yield from _types(host, variable, config, {finding.path for finding in findings})
+        for item in config:
+            for finding in warn_of_empty_prefix(_plain(item)):
+                yield replace(finding.inside(f"{variable}[{item.get('name')}]"), host=host.name)
     if variable in host.absent:
         yield from (replace(one.inside(variable), host=host.name) for one in _removals(host, variable, state))
 

@@ -62,7 +62,10 @@ CASES = {
         installed(1),
         "pve9",
         "10.99.0.11",
-        ["h: pve_host_name: expected 'pve1', found 'pve9'. Proxmox VE nodes cannot be renamed"],
+        [
+            "h: pve_host_name: expected 'pve1', found 'pve9'. Proxmox VE nodes cannot be renamed. To keep the node's name, set"
+            " pve_host_name: pve1. For a new name, see 'Rename a node' in docs/hardware.md"
+        ],
     ),
     "no address": (
         node(),

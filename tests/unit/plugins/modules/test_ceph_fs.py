@@ -49,6 +49,7 @@ def world(calls: Any, *states: list[dict[str, Any]], **answers: Any) -> World:
         "fs ls": Then(*states),
         "fs dump": dump("up:active") if states[0] else Then(dump(), dump("up:creating"), dump("up:active")),
         "osd pool ls": [".mgr", "slow"],
+        "osd dump": {"pools": []},
         "fs status fs=cephfs": {"clients": [{"clients": 0, "fs": "cephfs"}]},
     }
     return World(CephFs, {**read, **answers}, calls)

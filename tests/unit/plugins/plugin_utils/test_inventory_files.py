@@ -151,3 +151,10 @@ def test_every_text_comes_back_as_it_was(text: str, tmp_path: Path) -> None:
     loader = DataLoader()
     value = Templar(loader=loader, variables={"title": "templated"}).template(loader.load_from_file(str(path)))
     assert plain(value) == {"pve_datacenter_options": {"description": text}}
+
+
+@pytest.mark.parametrize(("old", "edited"), [("03:30", "23:30"), ("0000:81:00.0", "0000:01:00.0")])
+def test_a_text_stays_a_text_when_its_digits_are_edited(old: str, edited: str) -> None:
+    made = files.files({"pve": [machine("pve1", cluster={"pve_backup_jobs": [{"id": "nightly", "comment": old}]})]})
+    (text,) = (text for text in made.values() if old in text)
+    assert read(text.replace(old, edited))["pve_backup_jobs"][0]["comment"] == edited

@@ -13,6 +13,7 @@ from ....guests.config import DEFAULT_MEMORY
 from ....guests.devices import Disk
 from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
+from .items import check_balloon
 
 
 def check_hardware(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
@@ -21,6 +22,8 @@ def check_hardware(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
     memory = after.memory or DEFAULT_MEMORY
     if is_resized and not plan.starts_empty and (after.balloon or 0) > memory:
         yield plan.refuse("memory", f"{memory} MiB is less than balloon, {after.balloon} MiB")
+    for finding in check_balloon(after):
+        yield finding.inside(plan.where)
     if after.agent and after.agent != before.agent and "enabled" not in after.agent:
         yield plan.refuse("agent.enabled", "required with the other keys of agent")
     old_tpm, tpm = before.disks.get("tpmstate0"), after.disks.get("tpmstate0")

@@ -40,6 +40,14 @@ def advise_on_item(item: GuestOptions) -> Iterator[Finding]:
         yield Finding("efidisk", LOST_EFI_SETTINGS, warning=True)
 
 
+def check_balloon(item: GuestOptions) -> Iterator[Finding]:
+    """VFIO locks all memory of a VM, because its device may write anywhere."""
+    has_pci_device = any(device.option == "pci" for device in item.passthrough.values())
+    if has_pci_device and item.balloon and item.balloon != item.memory:
+        problem = "a PCI device locks all memory of the VM, so the node gets none back, while the guest may lose some"
+        yield Finding("balloon", problem, "Remove balloon, or set it to 0", warning=True)
+
+
 def _check_create_only(definition: GuestDefinition, item: GuestOptions, given: Collection[str]) -> Iterator[Finding]:
     """A mistyped path would leave its option enforced."""
     options = [field.option for field in definition.fields]

@@ -117,3 +117,9 @@ def test_generated_files_survive_gathering_and_an_edit(seed):
     assert edited.count("mtu 1500") == 1
     assert [line for line in edited.splitlines() if line.strip() != "mtu 1500"] == text.splitlines()
     assert plan(edited, config).text == edited
+
+
+def test_an_address_with_the_prefix_0_gets_a_note():
+    config, notes = adoptable("auto eno1\niface eno1 inet static\n\taddress 192.0.2.11/0\n", ["eno1"], ["eno1"], {})
+    assert config[0]["addresses"] == ["192.0.2.11/0"]
+    assert ["192.0.2.11/0 has the prefix 0" in note for note in notes] == [True]
