@@ -153,6 +153,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     ceph_rgw_user:
       action_plugin: baremetal.proxmox.node_module
+    ceph_storage_keys:
+      action_plugin: baremetal.proxmox.node_module
     ceph_upgrade:
       action_plugin: baremetal.proxmox.node_module
     certificate:

@@ -20,8 +20,8 @@ extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.resource
 notes:
-  - Proxmox does not check whether the devices exist. When a guest starts, the C(id), C(iommugroup) and, if the device has
-    one, C(subsystem_id) of a PCI device have to match. M(baremetal.proxmox.node_facts) returns them.
+  - When a guest starts, the C(id), C(iommugroup) and, if the device has one, C(subsystem_id) of a PCI device have to match.
+    The module warns if they do not. M(baremetal.proxmox.node_facts) returns them.
   - Directories have to exist on the node that the module runs on.
   - O(state=overridden) keeps mappings that a guest uses, with a warning.
   - With O(state=merged), O(config[].map) keeps the members that somebody else has added. It only loses those that an earlier

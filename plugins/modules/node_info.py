@@ -385,6 +385,14 @@ node:
           description: Flags that are set for all OSDs, such as V(noout).
           type: list
           elements: str
+        stale_keys:
+          description:
+            - Each C(storage) whose key file at C(path) has a key that Ceph does not accept for its C(user).
+            - C(renewable) says whether M(baremetal.proxmox.ceph_storage_keys) can replace it.
+          returned: if there are any
+          type: list
+          elements: dict
+          version_added: 0.8.0
         overridden:
           description: Settings of the monitors' database, with C(who) and C(name), that a C(section) of C(ceph.conf) overrides.
           returned: if there are any

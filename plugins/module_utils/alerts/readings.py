@@ -133,7 +133,7 @@ class Reader:
                 Area("backups", self._backups, [Guests, DamagedBackup, FutureBackups]),
             ]
             if connection.installed(self.machine.root) and connection.has_monitors(self.machine.root):
-                found.append(Area("ceph", self._ceph, [ceph.Monitor, ceph.Osd, ceph.HealthCheck]))
+                found.append(Area("ceph", self._ceph, [ceph.Monitor, ceph.Osd, ceph.HealthCheck, ceph.StaleKey]))
         if self.config.get("backup_server"):
             found += [
                 Area("datastores", self._datastores, [servers.Datastore], self.name),
@@ -183,7 +183,7 @@ class Reader:
         from ..ceph import info
 
         with closing(connection.Ceph(CEPH_CONF, CALL_SECONDS / 2)) as session:
-            found = cast("CephInfo", info.cluster(session))
+            found = cast("CephInfo", info.cluster(session) | info.stale_keys(self.machine, session))
         own = ceph_health.own(found, dict.fromkeys(self.config["ceph_flags"], True), self.work.maintenance)
         return ceph.readings(found, [*self.config["ceph_accept"], *own], names={}, wanted={})
 

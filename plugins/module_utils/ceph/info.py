@@ -16,7 +16,7 @@ from ..core.wait import Deadline
 from ..node import ceph_releases as releases
 from ..node.apt_sources import Sources
 from ..node.machine import Machine, NotMounted, require_root
-from . import conf, connection, overrides
+from . import conf, connection, overrides, storage_keys
 from .connection import Ceph, CephError
 from .daemon_states import RUNNING, addresses_of, managers, metadata_servers
 from .health import checks
@@ -248,6 +248,14 @@ def _missing(
     return [name for name, found in parts if not found]
 
 
+def stale_keys(machine: Machine, ceph: Ceph) -> dict[str, Any]:
+    stale = [
+        {"storage": copy.storage, "path": copy.path, "user": copy.user, "renewable": copy.is_renewable}
+        for copy in storage_keys.list_stale(machine, ceph)
+    ]
+    return {"stale_keys": stale} if stale else {}
+
+
 def read(machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
     """If Ceph does not answer, C(error) says why."""
     found = local(machine)
@@ -256,6 +264,7 @@ def read(machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
             found |= cluster(ceph)
             if overridden := overrides.list_overridden(ceph, overrides.read_sections(machine)):
                 found["overridden"] = overridden
+            found |= stale_keys(machine, ceph)
         except CephError as error:
             if not error.transient:
                 raise

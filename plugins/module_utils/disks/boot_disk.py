@@ -72,6 +72,8 @@ class BootDisk:
             cli.run(SETTLE, partition=f"--exit-if-exists={partition}", timeout=180)
         if not self._formatted(disk):
             cli.run(BOOT_TOOL, verb="format", arguments=[esp])
+        # before init, because it would also forget a new partition that udev has not linked yet
+        cli.run(BOOT_TOOL, verb="clean", arguments=[])
         mode = ["grub"] if firmware.boot(machine)["loader"] == "grub" else []
         # copies all kernels
         cli.run(BOOT_TOOL, verb="init", arguments=[esp, *mode], timeout=600)

@@ -10,7 +10,7 @@ A device is the same whether it comes from a configuration or from the options o
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
 from .values import get_switch, get_text, split_keys
@@ -222,6 +222,11 @@ class Nic:
         return {**self.keys, "rate": None} == {**other.keys, "rate": None}
 
 
+def has_pci_address(existing: Iterable[str], address: str) -> bool:
+    """The domain 0000 and the function may be left out (lspci in PVE/SysFSTools.pm)."""
+    return any(known.startswith((address, f"0000:{address}")) for known in existing)
+
+
 @dataclass(frozen=True)
 class Passthrough:
     """A device or directory of the node. C(option) has it in an item. C(mapping_type): V(pci), V(usb) or V(dir)."""
@@ -239,6 +244,11 @@ class Passthrough:
         option, _short, mapping_type = PASSTHROUGH_SLOTS[pattern]
         mapping = get_text(keys, "mapping") or get_text(keys, "dirid")
         return cls(slot, option, mapping_type, mapping, get_text(keys, "host"), get_text(keys, "path"), keys)
+
+    @property
+    def pci_addresses(self) -> list[str]:
+        """Those that it names without a mapping. One without a function stands for all functions of its card."""
+        return list(filter(None, self.host.split(";"))) if self.option == "pci" else []
 
     @property
     def has_bus_address(self) -> bool:

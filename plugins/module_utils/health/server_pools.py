@@ -46,7 +46,7 @@ def read(machine: Machine, ask_api: Callable[[str], Data]) -> Pools:
     # zpool first: if it hangs, it would also block a worker of the API
     for listed in disk_health.zfs_states(machine):
         try:
-            details = zfs.health(_tree(machine, ask_api, listed["pool"]))
+            details = zfs.health(read_tree(machine, ask_api, listed["pool"]))
         except ProxmoxError as error:
             details = {}
             found.errors.append(str(error))
@@ -57,7 +57,7 @@ def read(machine: Machine, ask_api: Callable[[str], Data]) -> Pools:
     return found
 
 
-def _tree(machine: Machine, ask_api: Callable[[str], Data], pool: str) -> Data:
+def read_tree(machine: Machine, ask_api: Callable[[str], Data], pool: str) -> Data:
     try:
         return ask_api(f"/nodes/localhost/disks/zfs/{pool}")
     except ProxmoxError:

@@ -16,6 +16,7 @@ from ..guests.guest import CONTAINER, VM, Guest
 from ..resources.guests.actions import about
 from ..resources.guests.migration_plan import Migration, choose_migration, list_refusals
 from ..resources.replication.readiness import Readiness
+from ..resources.transfer_addresses import check_addresses
 from ..view.fit import VITAL, Obstacle
 from .guests import INTERRUPT, KEEP, MIGRATE, GuestChange, Guests
 from .ha_forecast import Choice, Forecast
@@ -45,10 +46,25 @@ class Departures:
         for guest in running:
             if guest.sid not in managed:
                 self._place(guest)
+        self._check_networks()
         silent = [node.name for node in others if not node.has_metrics]
         if silent and list_refusals(self.findings):
             problem = f"pvestatd reports no metrics of {listed(silent)}, so nothing tells whether a guest fits there"
             self.findings.append(Finding("", problem, "Check 'journalctl -u pvestatd' there"))
+
+    def _check_networks(self) -> None:
+        """Name the nodes that the plan has passed over, and refuse to send away guests that could not return."""
+        own = self._guests.node
+        leaving = [step.guest for step in self.steps if step.action == "migrate"]
+        is_replicated = any(self._view.list_job_targets(guest.vmid) for guest in leaving)
+        for node in (own, *self._free) if self.steps else ():
+            for finding in check_addresses(self._view, node, is_replicated=is_replicated):
+                if node == own and leaving and not finding.warning:
+                    problem = f"its guests could not return: {finding.problem}"
+                    # a drain that has begun has to be able to end
+                    self.findings.append(replace(finding, problem=problem, warning=own in self._view.maintenance))
+                elif node != own and not any(finding.problem in other.problem for other in self.findings):
+                    self.findings.append(replace(finding, warning=True))
 
     def _place(self, guest: Guest) -> None:
         rule = self._guests.rule(guest)

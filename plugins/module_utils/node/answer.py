@@ -207,6 +207,13 @@ class OverriddenInfo(TypedDict):
     section: str
 
 
+class StaleKeyInfo(TypedDict):
+    storage: str
+    path: str
+    user: str
+    renewable: bool
+
+
 class CephInfo(TypedDict, total=False):
     installed: bool
     version: str | None
@@ -229,6 +236,7 @@ class CephInfo(TypedDict, total=False):
     pgs: dict[str, int]
     flags: list[str]
     overridden: list[OverriddenInfo]
+    stale_keys: list[StaleKeyInfo]
     incomplete: dict[str, list[IncompleteInfo]]
 
 

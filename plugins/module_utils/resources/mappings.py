@@ -18,7 +18,7 @@ from ..core import identifiers
 from ..core.findings import Finding, listed, show
 from ..core.kinds import BOOL, INT, STR, array, properties
 from ..core.resource import Field, Item, Reference, Resource, Variant
-from . import guest_references, in_use
+from . import guest_references, in_use, mapped_devices
 from .cluster import Node
 from .member_lists import NOTE, MemberList
 
@@ -70,8 +70,8 @@ class HardwareMapping(Resource):
         "A mapping gives devices on several nodes one name, so that guests that use it can run on each of these nodes.",
     )
     notes = (
-        "Proxmox does not check whether the devices exist. When a guest starts, the C(id), C(iommugroup) and, if the device"
-        " has one, C(subsystem_id) of a PCI device have to match. M(baremetal.proxmox.node_facts) returns them.",
+        "When a guest starts, the C(id), C(iommugroup) and, if the device has one, C(subsystem_id) of a PCI device have to"
+        " match. The module warns if they do not. M(baremetal.proxmox.node_facts) returns them.",
         "Directories have to exist on the node that the module runs on.",
         "O(state=overridden) keeps mappings that a guest uses, with a warning.",
         NOTE.format("map"),
@@ -151,6 +151,17 @@ class HardwareMapping(Resource):
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
         yield from in_use.problems(self, api, changes)
+
+    def cautions(self, state: Any, places: Mapping[str, str]) -> Iterable[Finding]:
+        for key, place in places.items():
+            mapping = state.items(HardwareMapping)[key]
+            for entry in mapping.get("map") or () if mapping.get("type") == "pci" else ():
+                devices = state.find_pci_devices(entry.get("node"))
+                if devices is None:
+                    continue
+                if found := list(mapped_devices.list_differences(entry, devices, mdev=bool(mapping.get("mdev")))):
+                    problem = f"no guest can start with it on {entry['node']}: {'; '.join(found)}"
+                    yield Finding(f"{place}.map", problem, warning=True)
 
     def explain(self, item: Item, reason: str) -> str | None:
         if re.search(r"Path .* (?:does not exist|is not a directory)", reason):

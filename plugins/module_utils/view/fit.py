@@ -19,7 +19,7 @@ from ..api.connection import failure_reason
 from ..core import units
 from ..core.errors import ApiError, ConnectionLost
 from ..core.findings import Finding, listed
-from ..guests.devices import Passthrough, find_storage
+from ..guests.devices import Passthrough, find_storage, has_pci_address
 from ..guests.guest import VM
 from ..guests.needs import Needs
 from ..guests.storages import INACTIVE_HINT
@@ -209,6 +209,23 @@ def _check_mappings(view: ClusterView, needs: Needs, node: str) -> Iterator[Obst
             yield Obstacle(f"{node} lacks the mapping {device.mapping}", is_certain=needs.starts)
 
 
+def _check_devices(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
+    """It is never certain, because the card may be back before the guest starts (parse_hostpci in PVE/QemuServer/PCI.pm)."""
+    if not view.is_online(node):
+        return
+    for device in needs.devices:
+        is_planned = f"{device.mapping_type}:{device.mapping}" in view.planned.mappings
+        reasons = view.check_mappings(node, device.mapping_type) if device.mapping and not is_planned else {}
+        if reason := reasons.get(device.mapping):
+            text = f"the mapping {device.mapping} does not match {node}, so the guest cannot start there: {reason}"
+            yield Obstacle(text, "Correct the node's entry in the mapping", is_certain=False)
+        # on another node, any such address is an obstacle
+        for address in device.pci_addresses if needs.guest.node in ("", node) else ():
+            if not has_pci_address(view.read_pci_devices(node), address):
+                text = f"{node} has no PCI device {address}, so the guest cannot start there"
+                yield Obstacle(text, f"Correct {device.slot}, or put the card back", is_certain=False)
+
+
 def _check_paths(_view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
     slots = list(needs.list_bound_slots())
     if slots and needs.guest.node not in ("", node):
@@ -293,6 +310,7 @@ CHECKS: dict[str, Callable[[ClusterView, Needs, str], Iterable[Obstacle]]] = {
     "bridge": _check_bridges,
     "VLAN": _check_vlans,
     "mapping": _check_mappings,
+    "device": _check_devices,
     "snippet": _check_snippets,
     "CPU": _check_cpu,
     "memory": _check_memory,

@@ -125,3 +125,20 @@ class NodeView(Answers):
             if f"node={node}" in ",".join(get_list(row, "map")).split(","):
                 names.append(name)
         return names
+
+    def check_mappings(self, node: str, mapping_type: str) -> dict[str, str]:
+        """Return why the node would refuse to start a guest with a mapping, by its name (PVE/API2/Cluster/Mapping/*.pm)."""
+        reasons = {}
+        for name, row in self._read_table(f"/cluster/mapping/{mapping_type}", "id", **{"check-node": node}).items():
+            # a warning only says that the mapping has no entry for the node
+            results = row.get("errors" if mapping_type == "usb" else "checks")
+            errors = [one for one in results if one["severity"] == "error"] if isinstance(results, list) else []
+            if errors:
+                reasons[name] = "; ".join(
+                    one["message"].removeprefix("Invalid configuration: ").strip() for one in errors
+                )
+        return reasons
+
+    def read_pci_devices(self, node: str) -> dict[str, Row]:
+        """Return all by address, also the bridges and controllers that Proxmox hides by default."""
+        return self._read_table(f"/nodes/{node}/hardware/pci", "id", **{"pci-class-blacklist": ""})

@@ -14,7 +14,7 @@ from ...module_utils.health import ceph as ceph_health
 from ...module_utils.node.answer import CephInfo, DaemonKind
 from ..ceph import checks as ceph_checks
 from ..ceph.layout import KINDS
-from . import ceph_cluster, ceph_pool_fit, hooks, mismatches, rejoining, removals, storage
+from . import ceph_cluster, ceph_keys, ceph_pool_fit, hooks, mismatches, rejoining, removals, storage
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
 from .context import Data, Host, node_of
 from .model import Call, Note, Phase, Problem, Unknown, Work
@@ -129,6 +129,11 @@ def settings(host: Host) -> Work:
 def manager_modules(host: Host) -> Work:
     if options := host.values.pick(config="pve_ceph_mgr_modules"):
         yield from administered(host, options)
+
+
+@PHASE.step("ceph_storage_keys", once=True, delegates=True)
+def storage_keys(host: Host) -> Work:
+    return ceph_keys.renewals(host)
 
 
 @PHASE.step("ceph_osd", repairs=["start"])

@@ -128,6 +128,7 @@ ORDER = (
     "ceph.manager",
     "ceph.settings",
     "ceph.manager_modules",
+    "ceph.storage_keys",
     "ceph.osds",
     "ceph.osd_removal",
     "ceph.metadata_server",

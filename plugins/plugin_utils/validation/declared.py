@@ -90,6 +90,9 @@ class DeclaredState:
     def lagging_jobs(self, vmid: str) -> list[Job]:
         return []
 
+    def find_pci_devices(self, node: str) -> None:
+        return None
+
     def interfaces(self, node: str) -> Mapping[str, Item]:
         return self._inventory.once(
             ("interfaces of", node), (), lambda: index_interfaces(_rows(self._nodes[node], _INTERFACES))

@@ -30,6 +30,7 @@ IDS = (
     "mtu-differs",
     "mtu-of-bond",
     "subscription-key-shared",
+    "transfer-address",
     "vlan-taken",
 )  # fmt: skip
 

@@ -23,3 +23,8 @@
   baremetal.proxmox.step: {name: ceph.manager_modules}
   delegate_to: "{{ lookup('baremetal.proxmox.decided', 'ceph.first') }}"
   run_once: true
+
+- name: Renew the keys of storages
+  baremetal.proxmox.step: {name: ceph.storage_keys}
+  delegate_to: "{{ lookup('baremetal.proxmox.decided', 'ceph.first') }}"
+  run_once: true

@@ -17,9 +17,9 @@ from typing import Any
 
 from ...core.errors import CliError, NotInstalled, Timeout
 from ...core.findings import Finding, missing
+from ...node import storage_file
 from ...node.commands import Command
 from ...node.machine import Machine
-from .. import storage_file
 from .declared import is_within, pool_of
 from .mounting import locate_now
 from .planning import Plan

@@ -13,8 +13,8 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 
 from ...guests.config import GuestConfig
+from ...node import storage_file
 from ...node.machine import Machine
-from .. import storage_file
 from .declared import GUEST_VOLUME, belongs_to_guest, is_within
 from .tree import Dataset
 

@@ -10,8 +10,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from ...core.findings import Finding, listed
+from ...node import storage_file
 from ...node.machine import Machine
-from .. import storage_file
 from . import runner, service, usage
 from .declared import CREDENTIALS, PAIRS, Login
 from .runner import Session

@@ -2,17 +2,19 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The storages, bridges and hardware mappings that guests need, and that their node lacks. No disk is touched."""
+"""The storages, bridges, devices and hardware mappings that guests need, and that their node lacks. No disk is touched."""
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
+from ...guests.devices import has_pci_address
 from ...guests.guest import Guest
 from ...guests.needs import Needs
 from ...guests.storages import Storage
-from ..rows.guests import Lack
+from ..rows.guests import Lack, StaleMapping
 from .survey import Survey
 
 
@@ -23,16 +25,44 @@ def read(survey: Survey) -> list[Lack]:
             users[need].append(guest)
     found = []
     for (kind, name), guests in users.items():
-        if kind == "storage":
-            state = describe_storage(survey, name)
-        elif kind == "bridge":
-            state = "" if _has_bridge(survey, name) else "does not exist"
-        else:
-            mappings = survey.view.list_mappings(survey.node, kind.removesuffix("-mapping"))
-            state = "" if name in mappings else "has no entry for this node"
+        state = _describe(survey, kind, name)
         if state and (titles := _settled(survey, guests)):
             found.append(Lack(titles, kind, name, state))
     return found
+
+
+def list_stale_mappings(survey: Survey, lacks: Sequence[Lack]) -> Iterator[StaleMapping]:
+    """HA or a drain may bring a guest that uses one. A USB device may well be plugged into only one of its nodes."""
+    if re.search(rf"\bnode={re.escape(survey.node)}(?![\w-])", survey.machine.read("/etc/pve/mapping/pci.cfg") or ""):
+        reported = {lack.name for lack in lacks if lack.kind == "pci-mapping"}
+        for name, reason in sorted(survey.view.check_mappings(survey.node, "pci").items()):
+            if name not in reported:
+                yield StaleMapping(name, reason)
+
+
+def _describe(survey: Survey, kind: str, name: str) -> str:
+    """Return what is wrong with a need, or nothing."""
+    if kind == "storage":
+        return describe_storage(survey, name)
+    if kind.endswith("-mapping"):
+        return _describe_mapping(survey, kind.removesuffix("-mapping"), name)
+    if kind == "bridge":
+        exists = _has_bridge(survey, name)
+    elif kind == "pci-device":
+        exists = has_pci_address(survey.machine.listdir("/sys/bus/pci/devices"), name)
+    else:
+        exists = survey.machine.path(name).exists()
+    return "" if exists else "does not exist"
+
+
+def _describe_mapping(survey: Survey, mapping_type: str, name: str) -> str:
+    if name not in survey.view.list_mappings(survey.node, mapping_type):
+        return "has no entry for this node"
+    if mapping_type == "dir" and survey.probe.is_watch:
+        # on a mount that hangs, each round would cost the API a worker
+        return ""
+    reason = survey.view.check_mappings(survey.node, mapping_type).get(name)
+    return f"does not match this node ({reason})" if reason else ""
 
 
 def _settled(survey: Survey, guests: list[Guest]) -> dict[str, str]:
@@ -54,6 +84,10 @@ def _list_needs(survey: Survey, guest: Guest) -> Iterator[tuple[str, str]]:
     for device in needs.devices:
         if device.mapping:
             yield f"{device.mapping_type}-mapping", device.mapping
+        elif device.option == "devices" and device.path:
+            yield "device", device.path
+        for address in device.pci_addresses:
+            yield "pci-device", address
 
 
 def describe_storage(survey: Survey, name: str) -> str:

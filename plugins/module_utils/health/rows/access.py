@@ -2,13 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Access that outlasts its line in the inventory, and passwords that travel unprotected."""
+"""Access that outlasts its line in the inventory, passwords that travel unprotected, and tokens that expire."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ..check import Consumer, Context, Fault, Faults, Rows
+from ...core.expiry import WARNING_DAYS, describe_expiry
+from ..check import SELDOM, Consumer, Context, Fault, Faults, Rows, Severity
 
 ROWS = Rows()
 
@@ -58,3 +59,30 @@ class UnverifiedRealm:
 )
 def ldap(reading: UnverifiedRealm, _context: Context) -> Faults:
     yield Fault(f"realm {reading.realm}: {reading.risk}", {"realm": reading.realm})
+
+
+@dataclass(frozen=True)
+class TokenExpiry:
+    """C(server): the name of its backup server, or empty for a token of the cluster."""
+
+    token: str
+    expire: int
+    ends_with_user: bool
+    server: str
+
+
+@ROWS.add(
+    "token/{token}/{node}",
+    TokenExpiry,
+    title="An API token or its user has expired, or expires within {limit} days. For a token of the cluster, the ID does not"
+    " include a node",
+    advice="Set a later date in its option expire, or remove the token",
+    severity=Severity.WARNING,
+    limit=WARNING_DAYS,
+    rounds=SELDOM,
+)
+def token(reading: TokenExpiry, context: Context) -> Faults:
+    if expiry := describe_expiry(reading.expire, context.now):
+        subject = "the user of API token" if reading.ends_with_user else "API token"
+        names = {"token": reading.token, "node": reading.server}
+        yield Fault(f"{subject} {reading.token} {expiry}", names, context.check.advice, None if reading.server else "")

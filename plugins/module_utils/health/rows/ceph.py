@@ -99,6 +99,14 @@ class HealthCheck:
         return self.check == "PG_AVAILABILITY" and bool(stuck)
 
 
+@dataclass
+class StaleKey:
+    storage: str
+    path: str
+    user: str
+    renewable: bool
+
+
 def readings(
     ceph: CephInfo, accept: Collection[str], names: Mapping[str, str], wanted: Mapping[DaemonKind, Sequence[str]]
 ) -> Iterator[object]:
@@ -116,6 +124,8 @@ def readings(
         yield typed(CephFs, filesystem)
     for setting in ceph.get("overridden", ()):
         yield typed(Overridden, setting)
+    for key in ceph.get("stale_keys", ()):
+        yield typed(StaleKey, key)
     for check in ceph["health"]["checks"]:
         if counts(check, accept):
             yield typed(HealthCheck, check)
@@ -208,6 +218,24 @@ def osd_out(reading: Osd, _context: Context) -> Faults:
 def overridden(reading: Overridden, _context: Context) -> Faults:
     text = f"the setting {reading.name} of {reading.who} has no effect, because [{reading.section}] in ceph.conf overrides it"
     yield Fault(text, {"name": reading.name}, host="Ceph")
+
+
+@ROWS.add(
+    "ceph-key/{storage}",
+    StaleKey,
+    title="The key file of a storage has a key that the cluster's Ceph no longer accepts",
+    advice="Run site.yml for a storage that it has added with its pool or file system. Otherwise, renew the file",
+    quiet=Quiet.RUN,
+    lenient=True,
+)
+def stale_key(reading: StaleKey, _context: Context) -> Faults:
+    text = f"storage {reading.storage} has a key of {reading.user} in {reading.path} that Ceph no longer accepts"
+    if reading.renewable:
+        hint = f"Run 'ansible NODE -b -m baremetal.proxmox.ceph_storage_keys -a storages={reading.storage}'"
+    else:
+        verb = "get" if reading.path.endswith(".keyring") else "get-key"
+        hint = f"If that user still exists, run 'ceph auth {verb} {reading.user} -o {reading.path}' on a node"
+    yield Fault(text, {"storage": reading.storage}, hint, host="Ceph")
 
 
 @ROWS.add("mgr", Daemons, title="Ceph has no active manager", advice="Start a manager", left_out=_HAS_HEALTH_CHECK)

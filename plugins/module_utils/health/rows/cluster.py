@@ -6,13 +6,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from ...core.lost_node import advice
+from ...network import transfers
 from ...node import shutdown_record
-from ..check import NEEDS_INVENTORY, SELDOM, Consumer, Context, Fault, Faults, Quiet, Rows, Severity
+from ..check import NEEDS_INVENTORY, OFTEN, SELDOM, Consumer, Context, Fault, Faults, Quiet, Rows, Severity
 
 if TYPE_CHECKING:
     from ...node.answer import ClusterInfo
@@ -91,6 +92,15 @@ class Corosync:
 class MembershipTime:
     seconds: float
     nodes: int
+
+
+@dataclass
+class TransferNetwork:
+    """C(purpose): V(migration) or V(replication). C(addresses): those of this node in it."""
+
+    purpose: str
+    network: str
+    addresses: Sequence[str]
 
 
 @dataclass
@@ -237,6 +247,21 @@ def membership_time(reading: MembershipTime, context: Context) -> Faults:
     else:
         text += f". From {_FENCING_SECONDS} s on, HA can fence all of them"
     yield Fault(text, hint=context.check.advice)
+
+
+@ROWS.add(
+    "transfer-address/{node}/{purpose}",
+    TransferNetwork,
+    title="A node has no address, or several, in the `migration` or `replication` network, so it cannot receive guests",
+    advice="Give the node exactly one address there, or change the network in pve_datacenter_options",
+    rounds=OFTEN,
+    quiet=Quiet.RUN,
+    lenient=True,
+)
+def transfer_address(reading: TransferNetwork, context: Context) -> Faults:
+    if state := transfers.describe(reading.purpose, reading.network, reading.addresses):
+        text = f"it has {state}, so Proxmox refuses each {reading.purpose} to it"
+        yield Fault(text, {"purpose": reading.purpose}, context.check.advice)
 
 
 @ROWS.add(

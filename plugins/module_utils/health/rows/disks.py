@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from ...core.mismatches import Mismatch
-from ..check import OFTEN, SELDOM, Consumer, Context, Fault, Faults, Rows, Severity, Unknown, typed
+from ..check import OFTEN, SELDOM, Consumer, Context, Fault, Faults, Quiet, Rows, Severity, Unknown, typed
 from .storages import RELIEF_PERCENT
 
 if TYPE_CHECKING:
@@ -68,6 +68,16 @@ class ZfsPool:
     errors: str | None = None
     disks: list[PoolDisk] | None = None
     spares: Sequence[PoolDisk] = ()
+
+
+@dataclass
+class BootPool:
+    """C(partitions): how many boot partitions exist. C(missing): the UUIDs of those that are listed, but gone."""
+
+    pool: str
+    disks: Sequence[str]
+    partitions: int
+    missing: Sequence[str]
 
 
 def readings(found: NodeInfo) -> Iterator[Disk | ThinPool | ZfsPool]:
@@ -198,6 +208,26 @@ def zfs(reading: ZfsPool, context: Context) -> Faults:
             hint = "Take it out with 'zpool remove', and add a new one"
             add(one.disk, f"the hot spare {one.disk} is {one.state}", hint, Severity.WARNING)
     yield from found
+
+
+@ROWS.add(
+    "boot/{node}",
+    BootPool,
+    title="The ZFS pool that a machine boots from has more disks than there are boot partitions",
+    advice="Follow 'Changing a failed bootable device' in the manual of Proxmox VE. See 'proxmox-boot-tool status'",
+    severity=Severity.WARNING,
+    rounds=SELDOM,
+    quiet=Quiet.RUN,
+)
+def boot(reading: BootPool, context: Context) -> Faults:
+    if reading.partitions >= len(reading.disks):
+        return
+    text = f"only {reading.partitions} of the {len(reading.disks)} disks of ZFS pool {reading.pool} can boot"
+    hint = context.check.advice
+    if reading.missing:
+        text += f", because the boot partition {', '.join(reading.missing)} no longer exists"
+        hint += ", and finish with 'proxmox-boot-tool clean'"
+    yield Fault(text, hint=hint)
 
 
 @ROWS.add(

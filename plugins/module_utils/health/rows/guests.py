@@ -13,7 +13,7 @@ from enum import Enum
 from ...core.lost_node import advice
 from ...guests.guest import KINDS
 from ...node.running_guests import STALE_MAPPINGS, RunningGuest
-from ..check import OFTEN, Context, Fault, Faults, Quiet, Rows, Severity, Unknown
+from ..check import OFTEN, SELDOM, Context, Fault, Faults, Quiet, Rows, Severity, Unknown
 from .backups import first_of
 from .storages import RELIEF_PERCENT
 
@@ -26,6 +26,8 @@ HALTS = {"io-error": "an I/O error", "internal-error": "an internal error", "gue
 _NEED_ADVICE = {
     "storage": "Make it available, or move the volumes. See 'pvesm status'",
     "bridge": "Create it, or connect the guests to another bridge. See 'ip link show type bridge'",
+    "pci-device": "Put the card back, or correct its address in the guests. See 'lspci -D'",
+    "device": "Bring it back, or remove it from the guests",
 }
 _LOCK_ADVICE = {
     "snapshot": "remove the unfinished snapshot with 'delsnapshot' and '--force'",
@@ -126,6 +128,22 @@ class Stray:
 
 
 @dataclass(frozen=True)
+class Homeless:
+    """Guests whose configurations are in the directory of a C(node) that is no member."""
+
+    node: str
+    guests: Mapping[str, str]
+
+
+@dataclass(frozen=True)
+class StaleMapping:
+    """A PCI mapping that no guest of this node uses. C(reason): why Proxmox would refuse it."""
+
+    name: str
+    reason: str
+
+
+@dataclass(frozen=True)
 class FullRoot:
     vmid: str
     title: str
@@ -195,6 +213,21 @@ def stray(reading: Stray, context: Context) -> Faults:
 
 
 @ROWS.add(
+    "homeless/{vmid}",
+    Homeless,
+    title="The configuration of a guest is in the directory of a node that does not exist, as after a renaming by hand",
+    advice="Move its file to the same place in the directory of the node that has its volumes, or remove the file",
+    rounds=SELDOM,
+    quiet=Quiet.RUN,
+    lenient=True,
+)
+def homeless(reading: Homeless, context: Context) -> Faults:
+    text = f"there is no node {reading.node}, so nothing can start these guests in /etc/pve/nodes/{reading.node}:"
+    for vmid, title in reading.guests.items():
+        yield Fault(text, {"vmid": vmid}, context.check.advice, host="", item=title)
+
+
+@ROWS.add(
     "root-volume/{vmid}",
     FullRoot,
     title="The root volume of a running container is more than {limit}% full",
@@ -215,8 +248,8 @@ def full_root(reading: FullRoot, context: Context) -> Faults:
 @ROWS.add(
     "guest-needs/{node}/{need}",
     Lack,
-    title="A node lacks a `storage`, `bridge`, `pci-mapping`, `usb-mapping` or `dir-mapping` of its guests. `NEED` is that kind"
-    " and the name, such as `bridge/vmbr1`",
+    title="A node lacks a `storage`, `bridge`, `pci-device` or `device` of its guests, or a `pci-mapping`, `usb-mapping` or"
+    " `dir-mapping` that matches its hardware. `NEED` is that kind and the name, such as `bridge/vmbr1`",
     advice="Provide it, or change the guests",
     severity=Severity.WARNING,
     rounds=OFTEN,
@@ -231,9 +264,25 @@ def full_root(reading: FullRoot, context: Context) -> Faults:
 def needs(reading: Lack, _context: Context) -> Faults:
     guests = first_of(reading.guests.values(), MOST_GUESTS)
     subject = f"{reading.kind.replace('-', ' ')} {reading.name}"
-    hint = _NEED_ADVICE.get(reading.kind, "Add this node to the mapping, or move the guests to a node that has it")
+    hint = _NEED_ADVICE.get(
+        reading.kind, "Add or correct this node's entry in the mapping, or move the guests to a node that has it"
+    )
     text, brief = f"{subject} {reading.state}, and these guests need it: {guests}", f"these guests lack it: {guests}"
     yield Fault(text, {"need": reading.need, reading.kind: reading.name}, hint, brief=brief)
+
+
+@ROWS.add(
+    "mapping/{node}/{name}",
+    StaleMapping,
+    title="A PCI mapping that no guest of a node uses does not match the node's hardware",
+    advice="Correct the node's entry in the mapping. The module node_facts returns the values",
+    severity=Severity.WARNING,
+    rounds=OFTEN,
+    quiet=Quiet.RUN,
+)
+def stale_mapping(reading: StaleMapping, context: Context) -> Faults:
+    text = f"no guest could start here with the pci mapping {reading.name}: {reading.reason}"
+    yield Fault(text, {"name": reading.name}, context.check.advice)
 
 
 @ROWS.add(

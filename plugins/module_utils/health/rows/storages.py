@@ -69,6 +69,7 @@ def is_filling(percent: float, names: Mapping[str, object], context: Context) ->
     advice="Check its server or disks. See 'pvesm status'",
     rounds=OFTEN,
     quiet=Quiet.RUN,
+    explained_by=["ceph-key/{storage}"],
 )
 def inactive(reading: Storage, _context: Context) -> Faults:
     if reading.enabled and not reading.active:

@@ -13,7 +13,19 @@ from ...node.machine import NotMounted
 from ...node.running_guests import list_stray_guests
 from ..guests import down, needs, orphans, replicas, snippets, states, volumes
 from ..guests.survey import Survey
-from ..rows.guests import Down, Failing, FullRoot, Lack, Locked, Paused, Returned, Stopped, Stray
+from ..rows.guests import (
+    Down,
+    Failing,
+    FullRoot,
+    Homeless,
+    Lack,
+    Locked,
+    Paused,
+    Returned,
+    StaleMapping,
+    Stopped,
+    Stray,
+)
 from ..rows.replicas import MissingReplica, StaleReplica
 from ..rows.volumes import Lost, LostMedium, LostSnippet, Orphans
 from .probe import Blocked, Probe
@@ -46,12 +58,22 @@ def stray_guests(probe: Probe) -> Readings:
         raise Blocked(str(error), api=probe.name) from error
 
 
-@SOURCES.add("guests", Lack, Locked, Paused, Stopped, Failing, FullRoot, on=Machines.NODES)
+@SOURCES.add("homeless", Homeless, on=Machines.CLUSTER)
+def homeless_guests(probe: Probe) -> Readings:
+    survey = _survey(probe)
+    for node in sorted({guest.node for guest in survey.guests.values()} - probe.member_names):
+        yield Homeless(
+            node, {guest.vmid: survey.title(guest) for guest in survey.guests.values() if guest.node == node}
+        )
+
+
+@SOURCES.add("guests", Lack, StaleMapping, Locked, Paused, Stopped, Failing, FullRoot, on=Machines.NODES)
 def own_guests(probe: Probe) -> Readings:
     survey = _survey(probe)
     lacks = needs.read(survey)
     yield from lacks
     yield from states.read(survey, lacks)
+    yield from needs.list_stale_mappings(survey, lacks)
 
 
 @SOURCES.add("replicas", MissingReplica, StaleReplica, on=Machines.NODES)

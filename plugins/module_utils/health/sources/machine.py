@@ -14,9 +14,10 @@ from ...api import disk_health
 from ...core.errors import ProxmoxError
 from ...node import dpkg_state, memory, networking, notify_worker
 from ...node.hardware import bonds as kernel_bonds
-from .. import server_pools
+from .. import boot_disks, server_pools, tokens
 from ..check import Data, typed
 from ..rows import disks
+from ..rows.access import TokenExpiry
 from ..rows.machine import Bond, NetworkAtBoot, Packages, Service
 from ..rows.memory import Kills, Memory
 from .probe import Blocked, Probe
@@ -109,6 +110,26 @@ def _ask_server(probe: Probe, path: str) -> Data:
         return dict(probe.server.get(path))
     except Blocked as error:
         raise ProxmoxError(str(error)) from error
+
+
+def _ask_own_api(probe: Probe, path: str) -> Data:
+    if not probe.machine.has_proxmox:
+        return _ask_server(probe, path)
+    try:
+        return dict(probe.client.get(path))
+    except Blocked as error:
+        raise ProxmoxError(str(error)) from error
+
+
+@SOURCES.add("boot", disks.BootPool, on=Machines.ALL)
+def boot_pool(probe: Probe) -> Readings:
+    if pool := boot_disks.read(probe.machine, partial(_ask_own_api, probe)):
+        yield pool
+
+
+@SOURCES.add("server-tokens", TokenExpiry, on=Machines.SERVERS)
+def server_tokens(probe: Probe) -> Readings:
+    return tokens.of_server(probe.machine)
 
 
 @SOURCES.add("packages", Packages, on=Machines.ALL)

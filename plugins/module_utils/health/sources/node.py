@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, cast
 
@@ -13,13 +14,16 @@ from ...cluster import corosync
 from ...cluster.membership import LOCAL_CONF
 from ...core.errors import ProxmoxError
 from ...lease import losses
+from ...network import transfers
 from ...node import host_keys
 from ...node.hardware import nics as cards
 from ...sdn import readings as sdn_readings
 from ...sdn import runtime as sdn_runtime
 from .. import mounts as storage_mounts
+from .. import tokens
 from ..check import typed
-from ..rows.cluster import MembershipTime
+from ..rows.access import TokenExpiry
+from ..rows.cluster import MembershipTime, TransferNetwork
 from ..rows.machine import Api, Certificate, HostKey, MissingNic, Zone
 from ..rows.storages import Replication, Storage, Unmounted
 from . import inactive, machine
@@ -113,6 +117,21 @@ def membership_time(probe: Probe) -> Readings:
     if text := probe.machine.read(LOCAL_CONF):
         conf = corosync.parse_conf(text)
         yield MembershipTime(corosync.membership_seconds(conf), len(conf.nodes))
+
+
+@SOURCES.add("transfers", TransferNetwork, on=Machines.NODES)
+def transfer_networks(probe: Probe) -> Readings:
+    options = re.findall(r"(?m)^([\w-]+):[ \t]*(.*\S)", probe.machine.read("/etc/pve/datacenter.cfg") or "")
+    networks = transfers.list_networks(dict(options))
+    if networks and len(probe.member_names) > 1:
+        addresses = transfers.list_addresses(probe.machine.links())
+        for purpose, network in networks.items():
+            yield TransferNetwork(purpose, network, transfers.select_inside(addresses, network))
+
+
+@SOURCES.add("tokens", TokenExpiry, on=Machines.CLUSTER)
+def cluster_tokens(probe: Probe) -> Readings:
+    return tokens.of_cluster(probe.machine)
 
 
 @SOURCES.add("host-key", HostKey, on=Machines.NODES)

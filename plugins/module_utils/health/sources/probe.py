@@ -14,6 +14,7 @@ from ...api import status
 from ...api.client import Client
 from ...api.connection import Api
 from ...api.product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT, Product
+from ...cluster import corosync
 from ...cluster.membership import parse_json
 from ...core.errors import ProxmoxError
 from ...node.machine import Machine
@@ -99,6 +100,12 @@ class Probe:
     @cached_property
     def _members(self) -> Data:
         return parse_json(self.machine.read("/etc/pve/.members")).get("nodelist") or {}
+
+    @cached_property
+    def member_names(self) -> set[str]:
+        """Including this node. pmxcfs only lists the others once corosync has run."""
+        text = self.machine.read("/etc/pve/corosync.conf")
+        return {self.name, *self._members, *(corosync.parse_conf(text).nodes if text else ())}
 
     @property
     def may_have_offline_nodes(self) -> bool:

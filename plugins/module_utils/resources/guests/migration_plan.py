@@ -23,6 +23,7 @@ from ...view.cluster import ClusterView
 from ...view.fit import VITAL, Obstacle, check_newer_data, list_obstacles, take_space
 from ...view.guests import GuestStatus
 from ..replication.readiness import Readiness
+from ..transfer_addresses import check_addresses
 from .actions import about, check_lock
 from .local_volumes import Transfer
 from .move import Move
@@ -136,7 +137,8 @@ class Migration:
         """For a move that the HA manager makes in any case. Count its space, and return warnings about what the node lacks."""
         lacks = [replace(obstacle, is_certain=False) for obstacle in self.obstacles if obstacle.kind != "newer data"]
         take_space(self.view, self._needs, self.target)
-        return about(self.guest, map(self._describe, lacks))
+        unreachable = [replace(finding, warning=True) for finding in self._check_addresses()]
+        return about(self.guest, [*map(self._describe, lacks), *unreachable])
 
     @cached_property
     def _preconditions(self) -> Mapping[str, Any]:
@@ -171,6 +173,7 @@ class Migration:
     def _check_all(self) -> Iterator[Finding]:
         for obstacle in self.obstacles:
             yield self._describe(obstacle)
+        yield from self._check_addresses()
         if not self.holds:
             yield from self._check_job()
         if identity.uid(self.config.settings):
@@ -188,6 +191,10 @@ class Migration:
             return
         yield from transfer.of_vm(self._local_disks)
         yield from self.check_rules()
+
+    def _check_addresses(self) -> Iterator[Finding]:
+        is_replicated = self.target in self.view.list_job_targets(self.guest.vmid)
+        return check_addresses(self.view, self.target, is_replicated=is_replicated)
 
     def _describe(self, obstacle: Obstacle) -> Finding:
         if obstacle.kind == "newer data":

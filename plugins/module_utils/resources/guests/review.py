@@ -59,6 +59,7 @@ GUEST_CHECKS: Mapping[GuestKind, Sequence[Check]] = {
         cloud_init.check_cloud_init,
         boot_order.check_boot_order,
         hardware.check_hardware,
+        start.check_devices,
     ),
     CONTAINER: (unused_options.check_unused_options,),
 }

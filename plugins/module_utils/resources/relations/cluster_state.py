@@ -66,6 +66,9 @@ class State(Protocol):
     def lagging_jobs(self, vmid: str) -> list[Job]:
         """Return the replication jobs of a guest that fail, or have never succeeded."""
 
+    def find_pci_devices(self, node: str) -> Mapping[str, Mapping[str, object]] | None:
+        """Return the PCI devices of a node by address, or None if they are unknown."""
+
 
 class LiveState:
     pins_guests = False
@@ -125,6 +128,9 @@ class LiveState:
             if str(job.vmid) == vmid and job.enabled and (job.failures or unproven):
                 found.append(job)
         return found
+
+    def find_pci_devices(self, node: str) -> Mapping[str, Mapping[str, object]] | None:
+        return self._ask_node(node, partial(self._view.read_pci_devices, node))
 
     def _ask_node(self, node: str, question: Callable[[], _Answer]) -> _Answer | None:
         """Return None if the node does not answer, so that the others are still checked."""

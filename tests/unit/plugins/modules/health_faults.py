@@ -117,6 +117,43 @@ def overridden_setting(rack):
     sets("ceph", {"config dump": [stored], "config help": {"type": "size"}})(rack)
 
 
+def stale_key(rack, kind="rbd", settings="", user="client.admin"):
+    path = f"/etc/pve/priv/ceph/vm.{'keyring' if kind == 'rbd' else 'secret'}"
+    rack.files["/etc/pve/storage.cfg"] = f"{kind}: vm\n{settings}"
+    rack.files[path] = f"[{user}]\n\tkey = AQOld==\n" if kind == "rbd" else "AQOld==\n"
+    rack.ceph["auth get"] = [{"entity": user, "key": "AQNew=="}]
+
+
+def replaced_boot_disk(rack, name="pve2", present=("AAAA-1111",), classes=()):
+    box = rack.boxes[name]
+    box.files["/proc/mounts"] = "rpool/ROOT/pve-1 / zfs rw 0 0\n"
+    box.files["/etc/kernel/proxmox-boot-uuids"] = "AAAA-1111\nBBBB-2222\n"
+    rack.files.update({f"/dev/disk/by-uuid/{uuid}": "" for uuid in present})
+    mirror = {
+        "name": "mirror-0",
+        "children": [{"name": f"/dev/{disk}", "state": "ONLINE"} for disk in ("sda3", "sdb1")],
+    }
+    box.api["disks/zfs/rpool"] = {"name": "rpool", "children": [{"name": "rpool", "children": [mirror]}, *classes]}
+
+
+def in_migration_network(rack, *addresses, option="migration"):
+    """pve2 has these addresses, and each other node has one."""
+    rack.files["/etc/pve/datacenter.cfg"] = f"keyboard: de\n{option}: secure,network=198.51.100.0/24\n"
+    for box, own in ((rack.pve1, ["198.51.100.1"]), (rack.pve2, addresses), (rack.pve3, ["198.51.100.3"])):
+        bond0 = {"ifname": "bond0", "flags": ["UP"], "addr_info": [{"local": address} for address in own]}
+        box.programs["ip"] = [{"ifname": "e1"}, {"ifname": "e2", "addr_info": [{"local": "198.51.100.9"}]}, bond0]
+
+
+def moved_card(rack):
+    entry = "id=8086:1533,iommugroup=14,node=pve2,path=0000:03:00.0"
+    error = {
+        "severity": "error",
+        "message": "Invalid configuration: 'iommugroup' does not match for 'wan' (16 != 14)\n",
+    }
+    rack.files["/etc/pve/mapping/pci.cfg"] = f"wan\n\tmap {entry}\n"
+    rack.pve2.api["/cluster/mapping/pci"] = [{"id": "wan", "map": [entry], "checks": [error]}]
+
+
 def short_of_memory(rack):
     rack.pve2.files["/proc/meminfo"] = "MemTotal: 100 kB\nMemAvailable: 1 kB\n"
 
@@ -156,6 +193,8 @@ PRUNE_JOBS = [
     {"id": name, "store": "store1", "schedule": "daily", "keep-daily": days}
     for name, days in (("long", 9), ("short", 2))
 ]
+TOKEN = "user:ci@pve:1:0::::::\ntoken:ci@pve!deploy:1700000000:1::\n"
+SERVER_TOKEN = "user: sync@pbs\n\ntoken: sync@pbs!far\n\texpire 1700000000\n"
 
 FAULTS = {
     "shutdown": ("not been started", sets("files", {shutdown_record.PATH: "{}"})),
@@ -177,6 +216,14 @@ FAULTS = {
     "corosync-timeout": ("needs 46.6 s to go on after one has failed, so HA can fence", old_token_coefficient),
     "low-memory/pve2": ("only 1.0% is free", short_of_memory),
     "oom/pve2/host": ("the kernel killed kvm", killed),
+    "boot/pve2": ("only 1 of the 2 disks of ZFS pool rpool can boot", replaced_boot_disk),
+    "boot/pbs1": ("BBBB-2222 no longer exists", lambda rack: replaced_boot_disk(rack, "pbs1")),
+    "transfer-address/pve2/migration": ("no address in the migration network", in_migration_network),
+    "mapping/pve2/wan": ("'iommugroup' does not match", moved_card),
+    "homeless/200": ("/etc/pve/nodes/oldname: container 200", guest("onboot: 1", node="oldname", status="unknown")),
+    "ceph-key/vm": ("/etc/pve/priv/ceph/vm.keyring that Ceph no longer accepts", stale_key),
+    "token/ci@pve!deploy": ("has expired on 2023-11-14", sets("files", {"/etc/pve/user.cfg": TOKEN})),
+    "token/sync@pbs!far/pbs1": ("has expired", sets("pbs1.files", {"/etc/proxmox-backup/user.cfg": SERVER_TOKEN})),
     "host-key/pve2": ("its SSH host key is not", new_host_key),
     "unmounted/usb/pve2": ("/mnt/usb is not mounted", missing_mount),
     "volume/200": ("g200 has lost tank:subvol-200-disk-0 (rootfs)", guest("rootfs: tank:subvol-200-disk-0,size=1G")),

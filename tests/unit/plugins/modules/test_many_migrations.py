@@ -64,6 +64,8 @@ def cluster(tmp_path, monkeypatch):
 )
 def test_number_of_migrations(cluster, datacenter, workers, at_once):
     cluster.write("datacenter.cfg", f"{datacenter}\n")
+    ports = "iface eno1 inet static\n\taddress 192.0.2.2/24\n\niface eno2 inet static\n\taddress 198.51.100.2/24\n"
+    (cluster.base / "pve2/etc/network/interfaces").write_text(ports)
     cluster.add("qemu-server")
     assert [one["vmid"] for one in cluster.migrate(workers=workers)["changes"]] == list(VMIDS)
     assert (cluster.most(), set(map(cluster.node_of, VMIDS))) == (at_once, {"pve2"})

@@ -15,6 +15,7 @@ from ....guests.devices import find_storage
 from ....guests.guest import CONTAINER
 from ....guests.options import GuestOptions
 from ....view.cluster import ClusterView
+from ...transfer_addresses import check_addresses
 from ..planning.clone_route import CloneRoute
 from ..planning.plan import CloneSource, GuestPlan
 from ..planning.settle import find_templates, list_template_names
@@ -62,6 +63,9 @@ def check_route(route: CloneRoute) -> Iterator[Finding]:
     yield from _check_volumes(route)
     if route.target != route.source.node:
         yield from _check_departure(route)
+    if route.takes_detour and route.view.is_online(route.target):
+        for finding in check_addresses(route.view, route.target):
+            yield finding.inside("node")
     if route.storage or route.target != route.source.node:
         yield from _check_storages(route)
 

@@ -11,8 +11,16 @@ from collections.abc import Iterator
 from ....core.findings import Finding, listed
 from ....guests.needs import Needs
 from ....view.cluster import ClusterView
-from ....view.fit import list_obstacles
+from ....view.fit import CHECKS, list_obstacles
 from ..planning.plan import GuestPlan
+
+
+def check_devices(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
+    """Hardware changes while the inventory stays the same, and a guest that runs only notices at its next start."""
+    if plan.existing and plan.after.passthrough and view.is_online(plan.existing.node):
+        needs = Needs.of_options(plan.guest, plan.after)
+        for obstacle in list_obstacles(view, needs, plan.existing.node, ignored=CHECKS.keys() - {"device"}):
+            yield plan.warn("", obstacle.text, obstacle.hint)
 
 
 def check_start(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:

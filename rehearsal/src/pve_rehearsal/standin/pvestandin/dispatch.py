@@ -90,6 +90,9 @@ def _answer(call: Call) -> Answer:
         node = str(params.get(described["proxyto"], ""))
         if node not in ("localhost", paths.node_name()):
             return _elsewhere(call, node)
+    # the proxyto_callback of the lists of mappings
+    if (node := str(params.get("check-node", "localhost"))) not in ("localhost", paths.node_name()):
+        return _elsewhere(call, node)
     params = schema.validate(described, params)
     context = registry.Context(user=user or "", node=paths.node_name(), cli=call.cli, ticket=call.ticket)
     data = endpoint.handler(context, params)

@@ -154,6 +154,7 @@ def test_a_disk_that_the_node_boots_from(tmp_path: Path):
         f"udevadm settle --exit-if-exists={C}-part2",
         f"udevadm settle --exit-if-exists={C}-part3",
         f"proxmox-boot-tool format {C}-part2",
+        "proxmox-boot-tool clean",
         f"proxmox-boot-tool init {C}-part2 grub",
         f"zpool replace tank 5141213111023 {C}-part3",
     ]

@@ -172,6 +172,7 @@ def test_boot_pool_gets_a_bootable_mirror_but_no_vdev(tmp_path):
         "udevadm settle --exit-if-exists=C-part2",
         "udevadm settle --exit-if-exists=C-part3",
         "proxmox-boot-tool format C-part2",
+        "proxmox-boot-tool clean",
         "proxmox-boot-tool init C-part2",
         "zpool attach tank 3 C-part3",
     ]

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from .. import formats, hardware, paths, pvefiles, schema
-from ..errors import ApiError, Failure
+from ..errors import Failure
 from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..section import OPTIONAL, REQUIRED, SectionConfig, Sections
@@ -88,7 +88,7 @@ def _check_pci(name: str, entry: dict[str, str], section: dict[str, Any]) -> Non
         subsystem = [device.get(f"subsystem_{part}") for part in ("vendor", "device")]
         expected = {
             "id": f"{device['vendor']}:{device['device']}",
-            "iommugroup": device.get("iommugroup") if number == 0 else None,
+            "iommugroup": device["iommugroup"] if number == 0 and device["iommugroup"] != -1 else None,
             "mdev": int(truth(device.get("mdev"))),
             "subsystem-id": ":".join(map(str, subsystem)) if all(subsystem) else None,
         }
@@ -189,8 +189,6 @@ def _declare(kind: Kind) -> None:
         ]
         answer = [{**sections.ids[name], "id": name, "digest": sections.digest} for name in visible]
         node = params.get("check-node")
-        if node not in (None, "localhost", ctx.node):
-            raise ApiError(501, f"a check on {node} has to be asked of that node: this stand-in does not pass it on")
         return [{**row, kind.complaints: _complaints(kind, row, ctx.node)} for row in answer] if node else answer
 
     @endpoint("GET", one)

@@ -10,7 +10,7 @@ import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
-from ..node.machine import Machine
+from .machine import Machine
 
 STORAGES = "/etc/pve/storage.cfg"
 
