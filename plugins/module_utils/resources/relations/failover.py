@@ -167,11 +167,11 @@ def of_ha_guest(
 
 
 def _of_obstacles(state: State, needs: Needs, allowed: set[str]) -> Iterator[Finding]:
-    """The VLANs on the guest's own node have a check of their own."""
+    """The VLANs and devices on the guest's own node have checks of their own."""
     homes = state.homes(needs.guest.vmid)
     for node in sorted(allowed):
         for obstacle in state.list_obstacles(needs, node):
-            if obstacle.kind != "VLAN" or node not in homes:
+            if obstacle.kind not in ("VLAN", "device") or node not in homes:
                 hint = f"{obstacle.hint or 'Add it there'}, {_RESTRICT}"
                 yield Finding("", f"HA may move the guest to {node}, but {obstacle.text}", hint, warning=True)
 

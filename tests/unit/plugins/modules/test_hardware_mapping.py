@@ -12,6 +12,7 @@ import pytest
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.mappings import HardwareMapping
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations.cluster_state import LiveState
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.plugins.modules import hardware_mapping
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
@@ -39,6 +40,8 @@ def gpu(*entries: str) -> dict[str, Any]:
 
 
 def run(monkeypatch: Any, calls: list[Any] | None = None, **arguments: Any) -> dict[str, Any]:
+    # test_pci_devices.py has the comparison with the cards of the nodes
+    monkeypatch.setattr(LiveState, "find_pci_devices", lambda _state, _node: None)
     return run_module(
         monkeypatch, lambda connect: ResourceModule(HardwareMapping, connect).run(), arguments, calls or []
     )

@@ -39,6 +39,7 @@ space       -     -          -      -      pve1!    pve2    -      pve2     pve1
 bridge      pve2  pve2       pve1!  pve3!  no       pve2    pve2   pve2     pve1!       pve2     pve2
 VLAN        pve2  pve2       pve1!  pve3!  no       pve2    pve2   pve2     pve1!       pve2     pve2
 mapping     pve2  -          pve1!  pve3!  no       pve2    -      pve2     pve1!       pve2     pve2
+device      pve2  -          pve1!  pve3!  pve1!    pve2    -      pve2     pve1!       pve2     pve2
 snippet     pve2  -          pve1!  pve3!  no       pve2    pve2   pve2     pve1!       pve2     pve2
 taken_VLAN  pve2  -          -      pve3!  no       pve2    pve2   -        -           pve2     -
 CPU         -     -          -      pve3!  no       pve2    pve2   -        -           pve1     -
@@ -151,13 +152,20 @@ def taken_vlan(rack):
     return Situation("because eno1.40 takes them", situation.item)
 
 
-def mapping(rack):
-    """Only a stopped VM can take such a device along."""
+def mapping(rack, entries=(2, 3)):
+    """Only a stopped VM can take such a device along. pve2 and pve3 have the card."""
     rack.write(
-        "mapping/pci.cfg", "gpu\n" + "".join(f"\tmap id=8086:1234,node=pve{n},path=0000:01:00\n" for n in (2, 3))
+        "mapping/pci.cfg", "gpu\n" + "".join(f"\tmap id=8086:1234,node=pve{n},path=0000:01:00\n" for n in entries)
     )
+    for node in ("pve2", "pve3"):
+        rack.put(node, "sys/bus/pci/devices/0000:01:00.0/vendor", "0x8086")
+        rack.put(node, "sys/bus/pci/devices/0000:01:00.0/device", "0x1234")
     rack.add_vm(101, "web", "nas", start=False, hostpci0="mapping=gpu", onboot=1)
     return Situation("mapping", {"pci": {"hostpci0": {"mapping": "gpu"}}})
+
+
+def device(rack):
+    return Situation("does not match pve1", mapping(rack, (1, 2, 3)).item)
 
 
 def snippet(rack):

@@ -36,6 +36,10 @@ def _site(api):
     api.write(
         "mapping/pci.cfg", "gpu\n" + "".join(f"\tmap id=8086:1234,node=pve{n},path=0000:01:00\n" for n in (1, 2, 3))
     )
+    card = api.root / "sys/bus/pci/devices/0000:01:00.0"
+    card.mkdir(parents=True)
+    (card / "vendor").write_text("0x8086\n")
+    (card / "device").write_text("0x1234\n")
     api.write("user.cfg", "pool:web::110::\npool:dns::120::\n")
     (api.root / "etc/network").mkdir(exist_ok=True)
     (api.root / "etc/network/interfaces").write_text(
