@@ -34,8 +34,31 @@ def test_an_apidoc_is_read_without_its_prose() -> None:
     }
 
 
-@pytest.mark.parametrize(("product", "major", "calls"), [("pve", 8, 600), ("pve", 9, 650), ("pbs", 4, 350)])
-def test_every_api_is_there_whole(product: str, major: int, calls: int) -> None:
+@pytest.mark.parametrize(
+    ("product", "major", "calls"), [("pve", 8, 600), ("pve", 9, 650), ("pve", "9.3", 710), ("pbs", 4, 350)]
+)
+def test_every_api_is_there_whole(product: str, major: int | str, calls: int) -> None:
     paths = apidoc.paths(product, major)
     assert sum(len(methods) for methods in paths.values()) >= calls
     assert '"description":"' not in json.dumps(paths, separators=(",", ":"))
+
+
+def test_parameters_below_all_of_and_one_of_are_flattened() -> None:
+    text, optional = {"type": "string"}, {"type": "string", "optional": 1}
+    variants = {
+        "type-property": "type",
+        "type-property-schema": {"type": "string", "enum": ["nfs", "dir"], "description": "Text."},
+        "oneOf": [
+            {"instance-type": "nfs", "properties": {"server": text, "path": optional}},
+            {"instance-type": "dir", "properties": {"path": text}},
+        ],
+    }
+    parameters = {"allOf": [{"properties": {"storage": text}}, variants]}
+    tree = [{"path": "/storage", "info": {"POST": {"parameters": parameters}}}]
+    each = [{**optional, "instance-types": ["nfs"]}, {**text, "instance-types": ["dir"]}]
+    assert extract.paths(json.dumps(tree))["/storage"]["POST"]["params"] == {
+        "storage": text,
+        "type": {"type": "string", "enum": ["nfs", "dir"]},
+        "server": {**text, "type-property": "type", "instance-types": ["nfs"]},
+        "path": {**text, "type-property": "type", "instance-types": ["nfs", "dir"], "oneOf": each},
+    }

@@ -54,9 +54,11 @@ def test_a_path_cannot_be_declared_twice() -> None:
 
 def test_every_endpoint_is_one_of_proxmox() -> None:
     known = {
-        (method, path) for major in (8, 9) for path, methods in apidoc.paths("pve", major).items() for method in methods
+        (method, path)
+        for release in (8, 9, "9.3")
+        for path, methods in apidoc.paths("pve", release).items()
+        for method in methods
     }
-    known |= {tuple(call.split()) for call in apidoc.added("pve-9.3")}
     assert {(endpoint.method, endpoint.path) for endpoint in registry.endpoints()} - known == {("GET", "/")}
 
 

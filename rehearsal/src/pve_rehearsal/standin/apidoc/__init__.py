@@ -2,7 +2,7 @@
 
     apidoc.paths("pve", 9)["/pools"]["POST"]["params"]["poolid"]  # {"type": "string", "format": "pve-poolid"}
 
-There is one file for each major release (extract.py). A method has these keys, all but the first optional:
+There is one file for each major release, and one for 9.3 (extract.py). A method has these keys, all but the first optional:
 
     params       name → schema, in the dialect of JSON Schema of PVE/JSONSchema.pm or proxmox-schema
     additional   true where other parameters are allowed
@@ -25,12 +25,6 @@ Method = dict[str, Any]
 
 
 @cache
-def paths(product: str, major: int) -> dict[str, dict[str, Method]]:
-    """Path → HTTP method → description, for `pve` 8 and 9 and `pbs` 4."""
-    return json.loads(gzip.decompress((HERE / f"{product}-{major}.json.gz").read_bytes()))
-
-
-@cache
-def added(release: str) -> dict[str, dict[str, Any]]:
-    """Call → parameters that a later release adds. They were read in Proxmox's source, not taken from a running node."""
-    return json.loads((HERE / f"{release}.json").read_text())
+def paths(product: str, release: int | str) -> dict[str, dict[str, Method]]:
+    """Path → HTTP method → description, for `pve` 8, 9 and "9.3", and `pbs` 4."""
+    return json.loads(gzip.decompress((HERE / f"{product}-{release}.json.gz").read_bytes()))

@@ -1,7 +1,7 @@
 """Create a file of this package from the `apidoc.js` of a server: extract.py pve-9 apidoc.js
 
 Proxmox VE serves it at https://HOST:8006/pve-docs/api-viewer/apidoc.js, Proxmox Backup Server at
-https://HOST:8007/docs/api-viewer/apidoc.js.
+https://HOST:8007/docs/api-viewer/apidoc.js. The source of pve-docs has the same as api-viewer/apidata.js.
 """
 
 from __future__ import annotations
@@ -67,7 +67,28 @@ def _method(info: dict[str, Any]) -> dict[str, Any]:
 
 
 def _properties(schema: dict[str, Any]) -> dict[str, Any]:
-    return {name: _schema(entry) for name, entry in schema.get("properties", {}).items()}
+    """Since 9.3, parameters can be below `allOf`, or below a `oneOf` with a variant for each type."""
+    found = {name: _schema(entry) for name, entry in schema.get("properties", {}).items()}
+    for part in schema.get("allOf", []):
+        found |= _properties(part)
+    if "type-property-schema" in schema:
+        found |= _of_variants(schema)
+    return found
+
+
+def _of_variants(schema: dict[str, Any]) -> dict[str, Any]:
+    """In the older form, where each property names the types that have it."""
+    selector = schema["type-property"]
+    variants = {variant["instance-type"]: _properties(variant) for variant in schema["oneOf"]}
+    found = {}
+    for name in sorted({name for properties in variants.values() for name in properties}):
+        entries = {kind: properties[name] for kind, properties in variants.items() if name in properties}
+        first, *others = entries.values()
+        common = {key: value for key, value in first.items() if all(other.get(key) == value for other in others)}
+        found[name] = {**common, "type-property": selector, "instance-types": list(entries)}
+        if any(other != first for other in others):
+            found[name]["oneOf"] = [{**entry, "instance-types": [kind]} for kind, entry in entries.items()]
+    return {**found, selector: _schema(schema["type-property-schema"])}
 
 
 def _schema(schema: Any) -> Any:

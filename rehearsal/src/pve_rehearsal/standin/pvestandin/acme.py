@@ -29,13 +29,6 @@ DIRECTORIES = {
     "Let's Encrypt V2 Staging": "https://acme-staging-v02.api.letsencrypt.org/directory",
 }
 DEFAULT = next(iter(DIRECTORIES.values()))
-APIS = {
-    "acmedns": "acmedns",
-    "cf": "Cloudflare Managed DNS",
-    "hetzner": "hetzner",
-    "nsupdate": "nsupdate",
-    "ovh": "OVH",
-}
 PLUGINS = "priv/acme/plugins.cfg"
 # Proxmox's own are RSA with 4096 bits, which take seconds each
 _KEY = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes")

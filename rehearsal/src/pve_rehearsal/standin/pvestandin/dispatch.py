@@ -93,6 +93,8 @@ def _answer(call: Call) -> Answer:
     # the proxyto_callback of the lists of mappings
     if (node := str(params.get("check-node", "localhost"))) not in ("localhost", paths.node_name()):
         return _elsewhere(call, node)
+    if endpoint.resolve_type and "type" in described["params"] and "type" not in params:
+        params["type"] = endpoint.resolve_type(params)
     params = schema.validate(described, params)
     context = registry.Context(user=user or "", node=paths.node_name(), cli=call.cli, ticket=call.ticket)
     data = endpoint.handler(context, params)

@@ -106,6 +106,8 @@ class Endpoint:
     method: str
     path: str
     handler: Handler
+    resolve_type: Callable[[dict[str, Any]], str] | None = None
+    """For a call whose parameters depend on a type that the caller may leave out (PVE/RESTHandler.pm)."""
 
     @cached_property
     def pattern(self) -> re.Pattern[str]:
@@ -123,14 +125,16 @@ class Table:
         self._entries: dict[tuple[str, str], Endpoint] = {}
         self._match = lru_cache(maxsize=1024)(self._search)
 
-    def endpoint(self, method: str, path: str) -> Callable[[Handler], Handler]:
+    def endpoint(
+        self, method: str, path: str, resolve_type: Callable[[dict[str, Any]], str] | None = None
+    ) -> Callable[[Handler], Handler]:
         """Register a handler."""
 
         def register(handler: Handler) -> Handler:
             key = (method, path)
             if key in self._entries:
                 raise ValueError(f"{method} {path} is declared twice")
-            self._entries[key] = Endpoint(method, path, handler)
+            self._entries[key] = Endpoint(method, path, handler, resolve_type)
             self._match.cache_clear()
             return handler
 

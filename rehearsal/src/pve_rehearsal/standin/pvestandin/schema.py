@@ -22,9 +22,8 @@ def description(method: str, path: str) -> apidoc.Method:
     """What Proxmox says of a call; {} if the release that is played does not have it."""
     if path == "/":
         return {"params": {}, "permissions": {"user": "all"}}  # the only path that Proxmox does not describe
-    found = apidoc.paths("pve", paths.release()[0]).get(path, {}).get(method, {})
-    if paths.release() >= (9, 3) and (added := apidoc.added("pve-9.3").get(f"{method} {path}")) is not None:
-        found = {**found, "params": {**found.get("params", {}), **added}}
+    release = "9.3" if paths.release() >= (9, 3) else paths.release()[0]
+    found = apidoc.paths("pve", release).get(path, {}).get(method, {})
     # their schemas do not forbid other parameters, which apidoc/ does not record
     return {**found, "additional": True} if found and path.startswith("/cluster/sdn/fabrics/") else found
 

@@ -6,6 +6,7 @@ import base64
 import json
 from typing import Any
 
+import apidoc
 from pvestandin import acme
 
 from .. import files, tasks
@@ -31,6 +32,13 @@ def _one(file: str, name: str) -> dict[str, Any]:
 
 def _contact(params: dict[str, Any]) -> dict[str, Any]:
     return {"account": {"status": "valid", "contact": [f"mailto:{one}" for one in params["contact"].split(",")]}}
+
+
+@endpoint("GET", "/config/acme/challenge-schema")
+def challenge_schema(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
+    """Both products have them from the same package."""
+    names = apidoc.paths("pve", 9)["/cluster/acme/plugins"]["POST"]["params"]["api"]["enum"]
+    return [{"id": name, "name": name, "type": "dns", "schema": {}} for name in names]
 
 
 @endpoint("GET", "/config/acme/tos")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import acme, paths, pvefiles, tasks
+from .. import acme, paths, pvefiles, schema, tasks
 from ..errors import Failure, bad_parameters
 from ..registry import Context, endpoint
 from ..text import hash_order, split_list
@@ -34,8 +34,9 @@ def meta(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
 
 @endpoint("GET", f"{_PATH}/challenge-schema")
 def challenge_schema(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
-    """A few of them; an API that is not here is accepted all the same."""
-    return [{"id": name, "name": shown, "type": "dns", "schema": {}} for name, shown in acme.APIS.items()]
+    """Without their titles and variables."""
+    names = schema.description("POST", f"{_PATH}/plugins")["params"]["api"]["enum"]
+    return [{"id": name, "name": name, "type": "dns", "schema": {}} for name in names]
 
 
 # -- accounts

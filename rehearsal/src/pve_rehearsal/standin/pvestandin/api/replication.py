@@ -19,13 +19,14 @@ from ..text import decode_text, encode_text, split_list, truth
 
 _FILE = "replication.cfg"
 _PATH = "/cluster/replication"
-_SETTINGS = ("disable", "comment", "remove_job", "rate", "schedule", "source")
+_SETTINGS = ("disable", "comment", "remove_job", "rate", "schedule", "skip-freeze-fs", "source")
 
 
 def _table() -> SectionConfig:
+    known = schema.description("POST", _PATH)["params"]
     return SectionConfig(
-        {"local": {"target": FIXED, **dict.fromkeys(_SETTINGS, OPTIONAL)}},
-        schema.description("POST", _PATH)["params"],
+        {"local": {"target": FIXED, **{name: OPTIONAL for name in _SETTINGS if name in known}}},
+        known,
         decode=lambda _kind, key, value: decode_text(str(value)) if key == "comment" else value,
         encode=lambda _kind, key, value: encode_text(str(value)) if key == "comment" else value,
     )

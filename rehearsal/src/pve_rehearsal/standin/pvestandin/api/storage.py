@@ -93,9 +93,9 @@ def _answer(storage: str, kind: str, returned: dict[str, Any] | None) -> dict[st
     return answer if returned is None else {**answer, "config": returned}
 
 
-@endpoint("PUT", "/storage/{storage}")
+@endpoint("PUT", "/storage/{storage}", resolve_type=lambda params: config.get(config.read(), params["storage"])["type"])
 def update(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
-    values = dict(params)
+    values = {name: value for name, value in params.items() if name != "type"}
     storage, digest = values.pop("storage"), values.pop("digest", None)
     delete = split_list(values.pop("delete", None))
     with lock("update storage failed"):

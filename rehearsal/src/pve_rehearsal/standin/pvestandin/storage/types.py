@@ -1,4 +1,4 @@
-"""What each storage type may have, for 8.4 and 9.2 (the plugins under PVE/Storage/ in pve-storage 8.3 and 9.1)."""
+"""What each storage type may have, for 8.4 to 9.3 (the plugins under PVE/Storage/ in pve-storage 8.3 and 9.1)."""
 
 from __future__ import annotations
 
@@ -99,6 +99,11 @@ _SECRETS = {
 }
 _SHARED = {"iscsi", "nfs", "cifs", "rbd", "cephfs", "iscsidirect", "zfs", "pbs", "glusterfs", "nvmeof"}
 _OWN_PATH = {"nfs", "cifs", "cephfs", "glusterfs"}
+_NEW_IN_9_3 = {
+    "esxi": {"server": FIXED},
+    "iscsi": {"managed-multipath": OPTIONAL},
+    "lvm": {"on-volume-remove": OPTIONAL},
+}
 _PRUNED_8 = ("dir", "btrfs", "nfs", "cifs", "cephfs", "glusterfs", "pbs")
 
 
@@ -118,8 +123,8 @@ def _storage_types(major: int, minor: int) -> dict[str, StorageType]:
             **dict.fromkeys(required.split(), REQUIRED),
             **dict.fromkeys(f"{_ALWAYS} {optional}".split(), OPTIONAL),
         }
-        if name == "iscsi" and (major, minor) >= (9, 3):
-            options["managed-multipath"] = OPTIONAL
+        if (major, minor) >= (9, 3):
+            options |= _NEW_IN_9_3.get(name, {})
         if name == "lvm":
             options["base"] = FIXED_OPTIONAL
         options |= _new_in_9(name) if major >= 9 else _only_in_8(name)
