@@ -98,6 +98,12 @@ options:
         description: 'Maintenance mode: C(type) V(read-only) or V(offline), and optionally a C(message) without
           commas.'
         type: dict
+      max_snapshot_time_skew:
+        description:
+          - How far the time of a new backup may be ahead of the server's clock, such as V(5min). At most V(1d).
+          - Proxmox defaults to V(60s). Requires Proxmox Backup Server 4.2.9 or later.
+        type: str
+        version_added: 0.8.0
       state:
         description: V(absent) removes this item. Only the keys that identify the item are required, and all other
           keys are ignored.

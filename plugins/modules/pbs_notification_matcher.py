@@ -60,6 +60,16 @@ options:
           - Invert the result.
           - Proxmox defaults to V(false).
         type: bool
+      expression:
+        description:
+          - Nested conditions, in place of the C(match_) options, O(config[].mode) and O(config[].invert_match).
+          - 'An expression has one key: C(all_of), C(any_of) or C(one_of) with a list of expressions, C(not) with one, C(constant)
+            with a boolean, or C(match) with a condition.'
+          - 'A condition has a C(type): V(severity) with C(severities), V(calendar) with a C(schedule), or V(field) with
+            a C(field) and either C(values) or a C(regex).'
+          - Requires Proxmox Backup Server 4.2.10 or later.
+        type: dict
+        version_added: 0.8.0
       comment:
         description: Comment.
         type: str

@@ -66,9 +66,21 @@ options:
         type: bool
       put_rate_limit:
         description:
-          - Maximum number of PUT requests per second.
+          - Maximum number of PUT requests per second. Deprecated by Proxmox in favor of O(config[].limit_active_requests).
           - Cannot be changed after creation.
         type: int
+      limit_active_requests:
+        description:
+          - Maximum number of PUT, POST and DELETE requests per second.
+          - Requires Proxmox Backup Server 4.2.4 or later.
+        type: int
+        version_added: 0.8.0
+      limit_passive_requests:
+        description:
+          - Maximum number of GET and HEAD requests per second.
+          - Requires Proxmox Backup Server 4.2.4 or later.
+        type: int
+        version_added: 0.8.0
       provider_quirks:
         description:
           - 'Workarounds for the provider: V(skip-if-none-match-header) and V(delete-objects-via-delete-object).'

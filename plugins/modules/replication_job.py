@@ -62,6 +62,13 @@ options:
       comment:
         description: Comment.
         type: str
+      skip_freeze_fs:
+        description:
+          - Do not freeze the file systems of the guest for the snapshot. The replica is then like a disk after a power
+            cut.
+          - Proxmox defaults to V(false). Requires Proxmox VE 9.2.27 or later.
+        type: bool
+        version_added: 0.8.0
       state:
         description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
           are ignored.

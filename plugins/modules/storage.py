@@ -185,7 +185,8 @@ options:
       base:
         description:
           - Volume (C(STORAGE:VOLUME)) on an iSCSI or NVMe storage that holds the volume group. If the volume group
-            does not exist yet, Proxmox creates it, which destroys all data on the volume.
+            does not exist yet, Proxmox creates it, which destroys all data on the volume. On Proxmox VE 9.3, that
+            storage needs the content V(none).
           - Only for type V(lvm). Cannot be changed after creation.
         type: str
       saferemove:
@@ -204,6 +205,14 @@ options:
           - Throughput limit for O(config[].saferemove), in the format of C(cstream -t).
           - Only for type V(lvm).
         type: str
+      on_volume_remove:
+        description:
+          - What to do before a logical volume is removed. With C(discard), a thin LUN or an SSD gets the space
+            back. Proxmox refuses that if the device does not support it.
+          - Keys are C(discard).
+          - Only for type V(lvm). Requires Proxmox VE 9.2.29 or later.
+        type: dict
+        version_added: 0.8.0
       tagged_only:
         description:
           - Only use logical volumes that have a C(pve-vm-ID) tag.

@@ -119,9 +119,9 @@ options:
       networks:
         description:
           - Network interfaces by slot, C(net0) to C(net31). C(model) is V(virtio) by default, and C(tag) is the
-            VLAN tag.
-          - Keys are C(model), C(bridge), C(macaddr), C(tag), C(trunks), C(mtu), C(queues), C(rate), C(firewall)
-            and C(link_down).
+            VLAN tag. C(host_tunnel) offloads UDP tunnels of a VirtIO interface, and requires Proxmox VE 9.2.4.
+          - Keys are C(model), C(bridge), C(macaddr), C(tag), C(trunks), C(mtu), C(queues), C(rate), C(firewall),
+            C(link_down) and C(host_tunnel).
         type: dict
       ipconfig:
         description:

@@ -141,3 +141,11 @@ def test_the_plan_counts_existing_pools_if_one_grows():
     assert note.startswith("pve_ceph_pools[vms]: each OSD gets 257 placement groups")
     assert len(notes("?,?,?", "ssd,ssd,ssd", [*small, {"name": "scaled"}], {"scaled": 128})) == 1
     assert notes("?,?,?", "ssd,ssd,ssd", small, {"other": 128, "vms": 128}) == []
+
+
+@pytest.mark.parametrize(
+    ("release", "pg_num", "usual"), [("tentacle", 256, 250), ("umbrella", 256, 0), ("umbrella", 512, 500)]
+)
+def test_the_usual_limit_depends_on_the_release(validate, release, pg_num, usual):
+    found = validate("ssd,ssd,ssd", [{**LARGE, "pg_num": pg_num}], pve_ceph_release=release)
+    assert [f"Above {usual} " in text for text in found] == [True] * bool(usual), found

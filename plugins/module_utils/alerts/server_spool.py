@@ -5,7 +5,7 @@
 """Hands a message to the notification system of a backup server, whose API can only send test messages.
 
 Its privileged daemon sends and removes the files of a spool directory every 5 seconds (src/server/notifications.rs). Each is a
-Notification of proxmox-notify as JSON.
+Notification of proxmox-notify as JSON. Since 4.2.14 they are in a queue below it, and the old place is only read once a minute.
 """
 
 from __future__ import annotations
@@ -26,6 +26,7 @@ from ..node.files import write
 from ..node.machine import Machine
 
 SPOOL = "/var/lib/proxmox-backup/notifications"
+QUEUE = f"{SPOOL}/queue"
 DAEMON = "proxmox-backup"
 FORWARDERS = ("/usr/libexec/proxmox-mail-forward", "/usr/bin/proxmox-mail-forward")
 DELIVERED = "notified via target"
@@ -53,7 +54,7 @@ def _spool(machine: Machine, template: str, data: Mapping[str, Any]) -> bool:
         "content": {"template": {"template-name": template, "data": data}},
         "metadata": {"severity": data["severity"], "timestamp": int(time.time()), "additional-fields": data["fields"]},
     }
-    file = machine.path(f"{SPOOL}/{identity}.json")
+    file = machine.path(f"{QUEUE}/notification-{identity}" if machine.lstat(QUEUE) else f"{SPOOL}/{identity}.json")
     try:
         write(file, json.dumps(notification), 0o600)
     except (ProxmoxError, OSError):

@@ -15,6 +15,10 @@ from typing import Any
 
 from ..core.errors import NotInstalled
 
+# Without a limit, only the newest 50 are listed (PVE/API2/Tasks.pm, src/api2/node/tasks.rs)
+_MOST_TASKS = 10000
+ACTIVE_TASKS: Mapping[str, Any] = {"source": "active", "limit": _MOST_TASKS}
+
 
 @dataclass(frozen=True)
 class Product:
@@ -62,7 +66,7 @@ VIRTUAL_ENVIRONMENT = Product(
     "PVEAPIToken={id}={secret}",
     ("pvesh", "get"),
     "pve_host",
-    running={"source": "active"},
+    running=ACTIVE_TASKS,
     on_debian={"12": (8, 99), "13": (9, 99)},
 )
 BACKUP_SERVER = Product(
@@ -77,7 +81,7 @@ BACKUP_SERVER = Product(
     repeats=True,
     plain_errors=True,
     digest_aside=True,
-    running={"running": True},
+    running={"running": True, "limit": _MOST_TASKS},
     task_type="worker_type",
     on_debian={"12": (3, 99), "13": (4, 99)},
 )

@@ -26,7 +26,7 @@ CLUSTER_MEANING = "at most 15 letters, digits and hyphens, not beginning or endi
 # PVE/API2/Subscription.pm: sockets, level, since 9.2 perhaps the architecture, serial number
 SUBSCRIPTION = re.compile(r"pve[1248][cbsp]-(?:arm-)?[0-9a-f]{10}")
 SUBSCRIPTION_MEANING = "a Proxmox VE subscription key such as pve2c-0123456789"
-SERVER_SUBSCRIPTION = re.compile(r"pbs[cbsp]-[0-9a-f]{10}")
+SERVER_SUBSCRIPTION = re.compile(r"pbs[cbsp]-(?:arm-)?[0-9a-f]{10}")
 SERVER_SUBSCRIPTION_MEANING = "a Proxmox Backup Server subscription key such as pbsc-0123456789"
 
 # A host name or an IP address

@@ -128,7 +128,7 @@ class Planner:
             absent = current in (None, default) and one.option not in present.unknown
             if absent if value is None else value == (default if current is None else current):
                 continue
-            if one.name in variant.fixed.split():
+            if self._is_fixed(variant, one):
                 fixed.append(f"{one.option} from {_shown(current)} to {_shown(value)}")
             elif value is not None or (self.resource.resets(one) and default is not None):
                 to_set[one.name] = default if value is None else value
@@ -139,7 +139,7 @@ class Planner:
                 to_unset.append(one.name)
         if self.state in ("replaced", "overridden"):
             for one in self._unmentioned(item, present, variant):
-                if one.name in variant.fixed.split():
+                if self._is_fixed(variant, one):
                     fixed.append(f"{one.option} from {_shown(present.values[one.option])} to nothing")
                 elif self.resource.resets(one) and self.resource.default(variant, one) is not None:
                     to_set[one.name] = self.resource.default(variant, one)
@@ -155,6 +155,11 @@ class Planner:
         if not to_set and not to_unset and not (to_set := self.outstanding(item.values, present)):
             return None
         return Change("update", item.key, item, present, to_set, tuple(to_unset))
+
+    def _is_fixed(self, variant: Variant, one: Field) -> bool:
+        if since := variant.fixed_since.get(one.name):
+            return (self.version() or ()) >= since
+        return one.name in variant.fixed.split()
 
     def _warn_of_dropped_keys(self, item: Wanted, one: Field, current: object, value: object) -> None:
         """C(merged) keeps omitted options, but not the omitted keys of one. Their values may be confidential.

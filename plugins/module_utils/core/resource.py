@@ -183,6 +183,7 @@ class Variant:
     choices   per setting, the values this type allows      defaults  per setting, this type's own default
     implied   settings that are always so for this type: accepted when they say just that, never sent
     lookalike the type that is meant by an item with settings of that one only, and what that one is for
+    fixed_since  per setting, the first version in which it cannot be changed
     """
 
     required: str = ""
@@ -193,6 +194,7 @@ class Variant:
     defaults: Mapping[str, Any] = field(default_factory=dict)
     implied: Mapping[str, Any] = field(default_factory=dict)
     lookalike: tuple[str, str] | None = None
+    fixed_since: Mapping[str, Version] = field(default_factory=dict)
     since: Version | None = None
     until: Version | None = None
 
@@ -214,6 +216,7 @@ class Variant:
             raise ValueError("a setting is listed twice: " + " ".join(sorted(names)))
         for what, some in (
             ("fixed", self.fixed.split()),
+            ("fixed_since", self.fixed_since),
             ("at_creation", self.at_creation.split()),
             ("choices", self.choices),
             ("defaults", self.defaults),

@@ -27,6 +27,18 @@ def read_age(value: object) -> int:
     return int(match[1]) * _SPELLINGS[match[2].lower()]
 
 
+def read_time_span(value: object, most: int) -> int:
+    """In seconds, as Proxmox Backup Server reads it: a sum such as C(1h 30min), in which a bare number counts seconds."""
+    text = str(value).strip()
+    parts = re.findall(r"([0-9]+)\s*([a-z]*)\s*", text)
+    units = {**_SPELLINGS, **dict.fromkeys(("", "s", "sec", "second", "seconds"), 1), "hr": 3600}
+    if re.fullmatch(r"(?:[0-9]++\s*+[a-z]*+\s*+)+", text) and all(unit in units for _count, unit in parts):
+        seconds = sum(int(count) * units[unit] for count, unit in parts)
+        if seconds <= most:
+            return seconds
+    raise expected(f"a time span such as 90s or 5min, and at most {age(most)}", value)
+
+
 def read_moment(value: object) -> float:
     """Seconds since 1970. Without a zone it is UTC, like the names of backups on a backup server."""
     text = re.sub(r"\s*(?:Z|UTC)$", "+00:00", str(value).strip(), flags=re.IGNORECASE)

@@ -198,7 +198,8 @@ def _changed(planner: Planner, item: Wanted, present: Present) -> Iterator[Keys]
             break
         except Refused as error:
             suspects = [tuple(one.path.removeprefix(f"{item.where}.").split(".")) for one in error.findings]
-            suspects += [(resource.field(name).option,) for name in resource.variants[present.label].fixed.split()]
+            variant = resource.variants[present.label]
+            suspects += [(resource.field(name).option,) for name in (*variant.fixed.split(), *variant.fixed_since)]
             differing = [path for path in suspects if at(item.values, path) not in (None, at(found, path))]
             differing = [path for path in differing if at(found, path) is not None]
             if not differing:

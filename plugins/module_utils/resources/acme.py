@@ -196,6 +196,10 @@ class AcmeAccount(_OfNodes):
             yield change.finding("eab_kid", f"required by {directory}, with eab_hmac_key")
 
 
+# Proxmox VE 9.3 lacks these, and has their successors
+_RETIRED_APIS = {"hetzner": "hetznercloud", "linode": "linode_v4"}
+
+
 class AcmePlugin(_OfNodes):
     name = "ACME plugin"
     plural = "ACME plugins"
@@ -253,6 +257,18 @@ class AcmePlugin(_OfNodes):
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         rows = [{**row, "id": row["plugin"]} for row in api.get(self.path)]
         return [row for row in rows if identity in (None, row["id"])]
+
+    def ignored(self, api: Any, items: Sequence[Any]) -> Iterable[Finding]:
+        """An update of the packages takes a DNS API away from the plugins that have it, and their renewals fail."""
+        doubtful = [item for item in items if item.values.get("api") in _RETIRED_APIS]
+        if not (doubtful and api.installed):
+            return
+        known = {row["id"] for row in api.get(self.path.replace("plugins", "challenge-schema"))}
+        for item in doubtful:
+            if (name := item.values["api"]) not in known:
+                hint = f"Use {_RETIRED_APIS[name]}, with the data that it requires"
+                warning = bool(api.memory and api.memory.repairs)
+                yield item.finding("api", f"{self.product} no longer has the DNS API {name}", hint, warning=warning)
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)

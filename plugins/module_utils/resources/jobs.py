@@ -48,6 +48,7 @@ from .relations.cluster_state import State
 from .replication import eligibility, last_copy
 from .replication.targets import Targets
 from .storage import Storage
+from .versions import on_all_nodes
 
 _MANY = 2**31
 _COUNT: dict[str, Any] = {"limits": (0, _MANY)}
@@ -256,6 +257,10 @@ class BackupJob(Resource):
         return None
 
 
+# The first pve-manager that requires pve-guest-common 6.0.6
+_SKIP_FREEZE = (9, 2, 27)
+
+
 class ReplicationJob(Resource):
     name = "replication job"
     plural = "replication jobs"
@@ -295,8 +300,18 @@ class ReplicationJob(Resource):
         Field("rate", "Rate limit in MB/s.", NUMBER, limits=(1, 2**31)),
         Field("disable", "Disable the job.", BOOL, default=False, flag=True),
         Field("comment", "Comment.", room=4096),
+        Field(
+            "skip-freeze-fs",
+            "Do not freeze the file systems of the guest for the snapshot. The replica is then like a disk after a power cut.",
+            BOOL,
+            default=False,
+            since=_SKIP_FREEZE,
+            added="0.8.0",
+        ),
     )
-    variants = {"local": Variant(required="target", optional="schedule rate disable comment", fixed="target")}
+    variants = {
+        "local": Variant(required="target", optional="schedule rate disable comment skip-freeze-fs", fixed="target")
+    }
     recreatable = False
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
@@ -361,6 +376,8 @@ class ReplicationJob(Resource):
                 yield change.finding(
                     "", problem, f"It may be the last copy of the guest. {last_copy.RESCUE}", warning=True
                 )
+            if change.to_set.get("skip-freeze-fs"):
+                yield from on_all_nodes(api, change, "skip_freeze_fs", "this option", _SKIP_FREEZE)
             if change.action == "update" and "disable" in change.to_unset:
                 yield from last_copy.check_start(api, change, str(change.present.raw["target"]))
         made = [change for change in changes if change.action == "create"]

@@ -308,7 +308,10 @@ class NotificationMatcher(Resource):
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
         for change in (one for one in changes if "expression" in one.to_set):
-            yield from versions.on_all_nodes(api, change, "expression", "a nested matcher", _NESTED_SINCE)
+            yield from self._check_other_nodes(api, change)
+
+    def _check_other_nodes(self, api: Any, change: Any) -> Iterable[Finding]:
+        return versions.on_all_nodes(api, change, "expression", "a nested matcher", _NESTED_SINCE)
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         """An expression excludes the flat settings even if they have their defaults."""

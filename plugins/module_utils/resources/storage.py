@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Storage definitions: every type of Proxmox VE 8.4 and 9.2, as each plugin of PVE::Storage declares it in options().
+"""Storage definitions: every type of Proxmox VE 8.4 to 9.3, as each plugin of PVE::Storage declares it in options().
 
 The API calls the path of network file systems fixed and required, and fills it in itself; here it is optional. What a
 plugin has no use for is left out though the schema knows it: the format of CephFS, the authsupported of RBD.
@@ -17,12 +17,28 @@ from typing import Any
 
 from ..core.effects import DESTROYS, INTERRUPTS
 from ..core.findings import Finding, Invalid
-from ..core.kinds import BOOL, BWLIMIT, DIRECTORIES, FINGERPRINT, HOSTS, INT, JSON, PATH, PRUNE, SET, SIZE, SWITCH, TEXT
+from ..core.kinds import (
+    BOOL,
+    BWLIMIT,
+    DIRECTORIES,
+    FINGERPRINT,
+    HOSTS,
+    INT,
+    JSON,
+    PATH,
+    PRUNE,
+    SET,
+    SIZE,
+    SWITCH,
+    TEXT,
+    properties,
+    read_bool,
+)
 from ..core.permission_cache import once_granted
 from ..core.resource import Field, Item, Reference, Resource, Variant
 from ..guests import content_types
 from ..node import ceph_keys
-from . import guest_references, in_use, multipath, retention, storage_keys, storage_mounts
+from . import guest_references, in_use, multipath, retention, storage_bases, storage_keys, storage_mounts
 from .cluster import Node
 from .secrets.places import Place, identify_key, in_file, read_fingerprint, read_keyring, read_storage_password
 from .versions import on_all_nodes
@@ -41,6 +57,8 @@ _SHARED: dict[str, Any] = {"shared": True}
 _LAST_8: dict[str, Any] = {"until": (9, 0)}
 _FIRST_9: dict[str, Any] = {"since": (9, 0)}
 _NVME_OF = (9, 2, 38)
+# The first pve-manager that requires pve-storage 9.1.12
+_ON_VOLUME_REMOVE = (9, 2, 29)
 _HOST: dict[str, Any] = {
     "pattern": r"[A-Za-z0-9:]([A-Za-z0-9.:-]*[A-Za-z0-9:])?",
     "meaning": "an address or a host name",
@@ -103,6 +121,8 @@ _TYPES: dict[str | None, Variant] = {
         required="server username",
         at_creation="password",
         optional=f"{_COMMON} shared password skip-cert-verification port",
+        # pve-storage 9.1.21
+        fixed_since={"server": (9, 2, 34)},
     ),
     "glusterfs": _variant(
         [one for one in _FILES if one != "rootdir"],
@@ -136,7 +156,7 @@ _TYPES: dict[str | None, Variant] = {
         required="vgname",
         fixed="vgname base",
         optional=f"{_COMMON} shared base saferemove saferemove-stepsize saferemove_throughput tagged_only bwlimit"
-        " snapshot-as-volume-chain",
+        " snapshot-as-volume-chain on-volume-remove",
     ),
     "lvmthin": _variant(
         _DISKS,
@@ -360,7 +380,8 @@ class Storage(Resource):
         Field(
             "base",
             "Volume (C(STORAGE:VOLUME)) on an iSCSI or NVMe storage that holds the volume group. If the volume group does not"
-            " exist yet, Proxmox creates it, which destroys all data on the volume.",
+            " exist yet, Proxmox creates it, which destroys all data on the volume. On Proxmox VE 9.3, that storage needs"
+            " the content V(none).",
             pattern=r"[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]:.+",
             meaning="a volume such as STORAGE:VOLUME",
         ),
@@ -374,6 +395,14 @@ class Storage(Resource):
             **_FIRST_9,
         ),
         Field("saferemove_throughput", "Throughput limit for O(config[].saferemove), in the format of C(cstream -t)."),
+        Field(
+            "on-volume-remove",
+            "What to do before a logical volume is removed. With C(discard), a thin LUN or an SSD gets the space back. Proxmox"
+            " refuses that if the device does not support it.",
+            properties("actions", {"discard": read_bool}),
+            since=_ON_VOLUME_REMOVE,
+            added="0.8.0",
+        ),
         Field("tagged_only", "Only use logical volumes that have a C(pve-vm-ID) tag.", BOOL, default=False),
         Field("pool", "ZFS pool or dataset, or Ceph pool."),
         Field("data-pool", "Erasure-coded Ceph pool for the data. O(config[].pool) then only holds the metadata."),
@@ -586,6 +615,7 @@ class Storage(Resource):
         """Proxmox activates a new storage, which fails for a directory without a content type (Storage/Plugin.pm)."""
         yield from super().problems(api, changes)
         yield from in_use.problems(self, api, changes)
+        yield from storage_bases.problems(self, api, changes)
         for change in changes:
             yield from storage_mounts.warn_of_old_mounts(change)
             # only a module on a node can keep a copy of the key
@@ -598,6 +628,8 @@ class Storage(Resource):
                 yield from on_all_nodes(api, change, "type", "the type nvmeof", _NVME_OF)
             if change.to_set.get("managed-multipath"):
                 yield from on_all_nodes(api, change, "managed_multipath", "managed multipath", multipath.SINCE)
+            if "on-volume-remove" in change.to_set:
+                yield from on_all_nodes(api, change, "on_volume_remove", "this option", _ON_VOLUME_REMOVE)
             before = change.present.values.get("content", ()) if change.present else ()
             for part in (
                 one for one in content_types.GENERIC if one in change.to_set.get("content", ()) and one not in before

@@ -10,6 +10,7 @@ import re
 from dataclasses import dataclass
 from functools import cached_property, partial
 
+from ..api.product import ACTIVE_TASKS
 from ..guests.guest import BACKUP_LOCK, CONTAINER, GuestKind
 from ..guests.values import get_number, get_text
 from .answers import Answers, Row
@@ -79,7 +80,7 @@ class TaskView(Answers):
 
     def list_working_tasks(self, node: str, **filters: object) -> list[Task]:
         """Proxmox lists a task as active for a moment after its end."""
-        rows = self._read_rows(f"/nodes/{node}/tasks", source="active", **filters)
+        rows = self._read_rows(f"/nodes/{node}/tasks", **ACTIVE_TASKS, **filters)
         return [task for task in map(Task.from_row, rows) if task.is_working]
 
     @cached_property

@@ -9,18 +9,21 @@ Facts: check_pg_num in src/mon/OSDMonitor.cc, and TOO_MANY_PGS in doc/rados/oper
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fractions import Fraction
 from typing import Any, NamedTuple
 
 from ...module_utils.core.findings import Finding, listed
+from ...module_utils.node import ceph_releases
 from ...module_utils.resources.ceph.config import normal
 from .pool_demands import Demand, Variables, list_items, read_number
 
 CLASS_SHORTAGE = "ceph-class-shortage"
 TOO_MANY_PGS = "ceph-too-many-pgs"
 _LIMIT = "mon_max_pg_per_osd"
-_USUAL_LIMIT = 250
+# The default before Umbrella, and since
+_OLD_LIMIT, _NEW_LIMIT = 250, 500
 # Ceph assumes this many in a smaller cluster
 _FEWEST_OSDS = 3
 
@@ -66,17 +69,22 @@ def list_class_shortages(demands: Iterable[Demand], osds: Sequence[Osd]) -> Iter
             yield Finding(pool.path, problem, hint, warning=True, design=CLASS_SHORTAGE)
 
 
-def read_pg_limit(variables: Variables) -> int:
-    """The setting for the monitors takes precedence over the global one."""
+def read_pg_limit(variables: Variables, release: str | None = None) -> int:
+    """The setting for the monitors takes precedence over the global one. C(release): the installed one, if it is known."""
+    release = (
+        release or variables.get("pve_ceph_release") or ceph_releases.in_url(variables.get("pve_ceph_repository_url"))
+    )
+    is_old = release is None or ceph_releases.NUMBERS.get(str(release), math.inf) < ceph_releases.NUMBERS["umbrella"]
+    usual = _OLD_LIMIT if is_old else _NEW_LIMIT
     settings = {
         str(item.get("who")): item.get("value")
         for item in list_items(variables, "pve_ceph_settings")
         if str(item["name"]).replace("-", "_").replace(" ", "_") == _LIMIT
     }
     try:
-        return int(normal("uint", str(settings.get("mon", settings.get("global", _USUAL_LIMIT)))))
+        return int(normal("uint", str(settings.get("mon", settings.get("global", usual)))))
     except ValueError:
-        return _USUAL_LIMIT
+        return usual
 
 
 def _count_pgs_per_osd(pools: Iterable[Demand], osds: Sequence[Osd], device_class: str | None) -> int:
@@ -110,7 +118,9 @@ def list_pg_excesses(demands: Sequence[Demand], osds: Sequence[Osd], limit: int)
             yield Finding(path, problem, "Lower pg_num, or add OSDs", warning=True, design=TOO_MANY_PGS)
 
 
-def review(variables: Variables, demands: Sequence[Demand], osds: Sequence[Osd]) -> list[Finding]:
+def review(
+    variables: Variables, demands: Sequence[Demand], osds: Sequence[Osd], release: str | None = None
+) -> list[Finding]:
     if not osds:
         return []
-    return [*list_class_shortages(demands, osds), *list_pg_excesses(demands, osds, read_pg_limit(variables))]
+    return [*list_class_shortages(demands, osds), *list_pg_excesses(demands, osds, read_pg_limit(variables, release))]

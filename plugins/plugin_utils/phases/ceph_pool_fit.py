@@ -46,7 +46,8 @@ def list_findings(host: Host) -> Iterator[Finding]:
     demands += [
         Demand(name, "", one["size"], one["pg_num"], None) for name, one in existing.items() if name not in names
     ]
-    for finding in pool_fit.review(host.values, demands, list(_list_osds(declared, ceph))):
+    release = ceph_cluster.release(host).name
+    for finding in pool_fit.review(host.values, demands, list(_list_osds(declared, ceph)), release):
         is_reported = any((one.design, one.path) == (finding.design, finding.path) for one in reported)
         if finding.design not in silent and not is_reported:
             yield design.with_advice(finding)

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ...api.client import Client
+from ...api.product import ACTIVE_TASKS
 from ...core.wait import Deadline
 from ...node.files import try_lock
 from ...node.hardware.sysfs import names
@@ -35,7 +36,7 @@ def settle(client: Client, machine: Machine, deadline: Deadline) -> None:
     """Waits until nothing creates or removes OSDs here. It may outlive the run that started it."""
 
     def probe() -> tuple[bool, Any]:
-        rows = client.get(f"/nodes/{client.node}/tasks", source="active")
+        rows = client.get(f"/nodes/{client.node}/tasks", **ACTIVE_TASKS)
         found = [
             f"task {row['type']} {row.get('id', '')}".strip()
             for row in rows

@@ -216,7 +216,7 @@ def future(reading: FutureBackups, context: Context) -> Faults:
     if reading.backups:
         text = (
             f"{reading.kind} {reading.name} has backups that are dated in the future: {first_of(reading.backups, 3)}."
-            " Pruning keeps them in place of real ones"
+            " Before Proxmox Backup Server 4.2.9, pruning keeps them in place of real ones"
         )
         yield Fault(text, {"storage": reading.name}, context.check.advice)
 

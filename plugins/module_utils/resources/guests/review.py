@@ -60,6 +60,7 @@ GUEST_CHECKS: Mapping[GuestKind, Sequence[Check]] = {
         boot_order.check_boot_order,
         hardware.check_hardware,
         start.check_devices,
+        hardware.check_host_tunnel,
     ),
     CONTAINER: (unused_options.check_unused_options,),
 }

@@ -12,14 +12,16 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from ...core.changes import read_present
 from ...core.effects import INTERRUPTS
 from ...core.errors import ApiError
 from ...core.findings import Finding, Invalid, expected, listed
-from ...core.kinds import BOOL, CALENDAR, PATH, Kind, one_of, properties, read_bool, within
+from ...core.kinds import BOOL, CALENDAR, PATH, STR, Kind, one_of, properties, read_bool, within
 from ...core.resource import Field, Item, Reference, Resource
+from ...core.units import DAY, read_time_span
 from ...disks.mount_points import MOUNTS
 from . import contents
 from .common import COMMENT, ID, NAMESPACE, USERID, BackupServerResource, too_new
@@ -94,6 +96,8 @@ _BACKEND = properties(
     {"type": one_of("filesystem", "s3"), "client": str, "bucket": str, "max-cache-size": str},
     short="type",
 )
+
+_SKEW = replace(STR, read=lambda value: f"{read_time_span(value, most=DAY)}s")
 
 
 def _on_s3(item: Mapping[str, Any]) -> bool:
@@ -234,6 +238,14 @@ class Datastore(BackupServerResource):
             "maintenance-mode",
             "Maintenance mode: C(type) V(read-only) or V(offline), and optionally a C(message) without commas.",
             _MAINTENANCE,
+        ),
+        Field(
+            "max-snapshot-time-skew",
+            "How far the time of a new backup may be ahead of the server's clock, such as V(5min). At most V(1d).",
+            _SKEW,
+            default="60s",
+            since=(4, 2, 9),
+            added="0.8.0",
         ),
     )
     recreatable = False

@@ -6,8 +6,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
+from typing import Any
 
+from ...core.findings import Finding
 from .. import notifications
 from .common import BackupServerResource
 
@@ -45,6 +48,12 @@ class ServerTarget(BackupServerResource, notifications.NotificationTarget):
     }
 
 
+_OF_MATCHER: dict[str, dict[str, Any]] = {
+    "target": {"refers": ServerTarget},
+    "expression": {"since": (4, 2, 10), "added": "0.8.0"},
+}
+
+
 class ServerMatcher(BackupServerResource, notifications.NotificationMatcher):
     module = "pbs_notification_matcher"
     variable = "pbs_server_notification_matchers"
@@ -59,11 +68,7 @@ class ServerMatcher(BackupServerResource, notifications.NotificationMatcher):
 """
 
     path = "/config/notifications/matchers"
-    fields = tuple(
-        replace(one, refers=ServerTarget) if one.refers else one
-        for one in notifications.NotificationMatcher.fields
-        if one.name != "expression"
-    )
+    fields = tuple(replace(one, **_OF_MATCHER.get(one.name, {})) for one in notifications.NotificationMatcher.fields)
     fresh = (
         {
             "name": "default-matcher",
@@ -75,3 +80,6 @@ class ServerMatcher(BackupServerResource, notifications.NotificationMatcher):
             "target": ["mail-to-root"],
         },
     )
+
+    def _check_other_nodes(self, api: Any, change: Any) -> Iterable[Finding]:
+        return ()

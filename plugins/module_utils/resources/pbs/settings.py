@@ -124,6 +124,9 @@ class TrafficControl(BackupServerResource):
             yield Finding("", f"limits nothing. Set at least one of {listed(rates)}")
 
 
+_REQUESTS: dict[str, Any] = {"limits": (1, 2**31), "since": (4, 2, 4), "added": "0.8.0"}
+
+
 class S3Endpoint(BackupServerResource):
     name = "S3 endpoint"
     plural = "S3 endpoints"
@@ -175,7 +178,15 @@ class S3Endpoint(BackupServerResource):
         Field("port", "Port of the endpoint, if it is not the default port.", INT, limits=(1, 65535)),
         Field("path-style", "Use path-style instead of virtual-hosted-style bucket addresses.", BOOL, default=False),
         # an update accepts it, and ignores it
-        Field("put-rate-limit", "Maximum number of PUT requests per second.", INT, limits=(1, 2**31), fixed=True),
+        Field(
+            "put-rate-limit",
+            "Maximum number of PUT requests per second. Deprecated by Proxmox in favor of O(config[].limit_active_requests).",
+            INT,
+            limits=(1, 2**31),
+            fixed=True,
+        ),
+        Field("limit-active-requests", "Maximum number of PUT, POST and DELETE requests per second.", INT, **_REQUESTS),
+        Field("limit-passive-requests", "Maximum number of GET and HEAD requests per second.", INT, **_REQUESTS),
         Field(
             "provider-quirks",
             "Workarounds for the provider: V(skip-if-none-match-header) and V(delete-objects-via-delete-object).",

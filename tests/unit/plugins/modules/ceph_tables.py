@@ -56,6 +56,12 @@ def known_to_proxmox(method: str, path: str, params: Mapping[str, Any]) -> None:
     """Fails where one of the releases would refuse the call's path or parameters."""
     for release in RELEASES:
         template, rules = _operation(release, method, path)
+        if "type" in params:
+            rules = {
+                name: rule
+                for name, rule in rules.items()
+                if params["type"] in rule.get("instance-types", [params["type"]])
+            }
         needed = {name for name, rule in rules.items() if not rule.get("optional") and f"{{{name}}}" not in template}
         assert needed <= set(params), f"{release}: {method} {path} needs {needed - set(params)}"
         for name, value in params.items():

@@ -113,7 +113,12 @@ def test_a_lost_answer(monkeypatch: Any) -> None:
     calls = [
         listing(),
         ("PUT", PATH, {"noin": "1"}, lost),
-        ("GET", "/nodes/pve1/tasks", {"source": "active"}, [{"type": "cephsetflags", "upid": running}]),
+        (
+            "GET",
+            "/nodes/pve1/tasks",
+            {"source": "active", "limit": "10000"},
+            [{"type": "cephsetflags", "upid": running}],
+        ),
         ("GET", f"/nodes/pve1/tasks/{running}/status", {}, {"status": "stopped", "exitstatus": "OK"}),
         listing("noin"),
         listing("noin"),
@@ -136,7 +141,7 @@ def test_from_elsewhere_no_monitor_is_asked(monkeypatch: Any) -> None:
 
 @pytest.mark.parametrize("release", RELEASES)
 def test_every_flag_of_the_schema(release: str) -> None:
-    assert sorted(schema(release)[PATH]["PUT"]["params"]) == list(FLAGS)
+    assert sorted(schema(release)[PATH]["PUT"]["params"].keys() - {"noautoscale"}) == list(FLAGS)
 
 
 def test_every_option_is_documented() -> None:

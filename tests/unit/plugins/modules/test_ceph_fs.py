@@ -145,7 +145,12 @@ def test_a_lost_answer(monkeypatch: Any) -> None:
     calls = [
         NONE,
         ("POST", f"{PATH}/cephfs", {}, lost),
-        ("GET", "/nodes/pve1/tasks", {"source": "active"}, [{"type": "cephfscreate", "upid": running}]),
+        (
+            "GET",
+            "/nodes/pve1/tasks",
+            {"source": "active", "limit": "10000"},
+            [{"type": "cephfscreate", "upid": running}],
+        ),
         ("GET", f"/nodes/pve1/tasks/{running}/status", {}, {"status": "stopped", "exitstatus": "OK"}),
         NONE,
         NONE,
@@ -252,7 +257,7 @@ def test_the_answer_to_its_removal_is_lost(monkeypatch: Any, gone: bool) -> None
         *started("DELETE", f"{POOLS}/cephfs_data", {}, task("cephdestroypool", "2")),
         NONE,
     ]
-    again = [("GET", "/nodes/pve1/tasks", {"source": "active"}, []), NONE]
+    again = [("GET", "/nodes/pve1/tasks", {"source": "active", "limit": "10000"}, []), NONE]
     calls = [NONE, *(deletes if gone else again * 8)]
     here = world(calls, [FS], [] if gone else [FS], **{REMOVE[0]: None, REMOVE[1]: lost})
     result = remove(here, monkeypatch)

@@ -393,7 +393,12 @@ def test_a_lost_answer_is_awaited_and_not_repeated(monkeypatch: Any) -> None:
         STORAGES,
         STORAGES,
         ("POST", POOLS, {"name": "vm", **SCALED}, lost),
-        ("GET", "/nodes/pve1/tasks", {"source": "active"}, [{"type": "cephcreatepool", "upid": running}, other]),
+        (
+            "GET",
+            "/nodes/pve1/tasks",
+            {"source": "active", "limit": "10000"},
+            [{"type": "cephcreatepool", "upid": running}, other],
+        ),
         ("GET", f"/nodes/pve1/tasks/{running}/status", {}, {"status": "stopped", "exitstatus": "OK"}),
         STORAGES,
         STORAGES,

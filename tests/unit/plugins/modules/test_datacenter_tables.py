@@ -42,6 +42,8 @@ TABLES: dict[str, type[Resource]] = {
 }
 # What the schema has and no table: what says which item it is or how to change it, old forms, and Proxmox's own notes
 _OLD_BACKUP = {"starttime", "dow", "maxfiles", "notification-policy", "notification-target"}
+# New in 9.3
+WORDS_NOT_OFFERED = {"notification-mode": {"none"}}
 NOT_OFFERED: dict[str, set[str]] = {
     "backup_job": _OLD_BACKUP,
     "datacenter_options": {"migration_unsecure"},
@@ -49,6 +51,7 @@ NOT_OFFERED: dict[str, set[str]] = {
     "ha_resource": {"type"},
     # in the schema, but refused since groups are rules
     "ha_resource-9.2": {"group"},
+    "ha_resource-9.3": {"group"},
     "node_options": {"node", "acmedomain[n]"},
     "replication_job": {"remove_job", "source"},
 }
@@ -138,7 +141,8 @@ def test_options_have_the_schemas_types_and_words(name: str, release: str) -> No
             if rule["type"] == "array":
                 assert kind in ("list", "dict"), key
             if rule.get("enum") and key != "console":
-                assert sorted(map(str, one.choices)) == sorted(map(str, rule["enum"])), key
+                words = set(map(str, rule["enum"])) - WORDS_NOT_OFFERED.get(key, set())
+                assert sorted(map(str, one.choices)) == sorted(words), key
             if "minimum" in rule:
                 assert one.limits, key
                 assert one.limits[0] == int(rule["minimum"]), key

@@ -285,3 +285,15 @@ def test_a_locked_guest_that_cannot_return_is_named_with_the_remedy(api: StandIn
     file = "nodes/pve1/qemu-server/111.conf"
     api.write(file, f"lock: backup\n{api.read(file)}")
     assert "remove the lock with 'qm unlock 111'" in run(api, state="absent")["msg"]
+
+
+def test_a_task_behind_many_consoles_is_waited_for(api: StandIn, monkeypatch: Any) -> None:
+    rows = [{"upid": f"UPID:{n}", "type": "vncproxy", "starttime": n} for n in range(60, 0, -1)]
+    rows.append({"upid": "UPID:0", "type": "vzdump", "starttime": 0})
+    send = api.send
+
+    def with_tasks(method: str, path: str, params: Any, timeout: float) -> Any:
+        return rows[: int(params.get("limit", 50))] if path.endswith("/tasks") else send(method, path, params, timeout)
+
+    monkeypatch.setattr(api, "send", with_tasks)
+    assert "vzdump" in run(api, guests=FREE, patience=0)["msg"]

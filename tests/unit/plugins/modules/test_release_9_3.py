@@ -6,12 +6,16 @@ import json
 import time
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.pools import Pool
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.tokens import Token
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.acme import AcmePlugin
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import DatacenterOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.objects import SecurityGroup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.rule_lists import ClusterRules
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaRule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.multipath import MultipathLun
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.notifications import NotificationMatcher
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
@@ -291,3 +295,113 @@ def test_an_older_release_has_neither(tmp_path, monkeypatch):
     assert "node_settings" in older.refusal(MultipathLun, {"wwid": "36001"})
     iscsi = {"storage": "san", "type": "iscsi", "portal": "192.0.2.30", "target": "iqn.x", "managed_multipath": True}
     assert "9.2.34" in older.refusal(Storage, iscsi)
+
+
+LVM = {"storage": "vg", "type": "lvm", "vgname": "vg0", "disable": True}
+SAN = {
+    "storage": "san",
+    "type": "iscsi",
+    "portal": "192.0.2.30",
+    "target": "iqn.2026-01.org.example:a",
+    "disable": True,
+}
+ESXI = {"storage": "old", "type": "esxi", "server": "192.0.2.40", "username": "root", "password": "pw", "disable": True}
+JOB = {"id": "100-0", "type": "local", "target": "pve2"}
+NIC = {"vmid": 100, "networks": {"net7": {"bridge": "vmbr0", "host_tunnel": True}}}
+NEW_OPTIONS = [
+    (Storage, LVM | {"on_volume_remove": {"discard": True}}, "on-volume-remove", "discard=1"),
+    (ReplicationJob, JOB | {"skip_freeze_fs": True}, "skip-freeze-fs", "1"),
+    (VirtualMachine, NIC, "net7", "host-tunnel=1"),
+]
+
+
+@pytest.mark.parametrize(("resource", "item", "name", "text"), NEW_OPTIONS)
+def test_new_option_needs_all_nodes(cluster, resource, item, name, text):
+    cluster.api.write("nodes/pve1/qemu-server/100.conf", "name: web\n")
+    cluster.api.write("replication.cfg", "local: 100-0\n\ttarget pve2\n\tsource pve1\n")
+    cluster.versions["pve2"] = "9.1.4"
+    assert "pve2 has 9.1.4" in cluster.refusal(resource, item)
+    cluster.versions["pve2"] = "9.3.1"
+    ((_method, _path, sent),) = cluster.writes(resource, item)
+    assert text in sent[name]
+
+
+@pytest.mark.parametrize(("resource", "item"), [case[:2] for case in NEW_OPTIONS])
+def test_new_option_is_refused_on_release_8(tmp_path, monkeypatch, resource, item):
+    cluster = Mixed(tmp_path, monkeypatch, "8.4")
+    cluster.api.write("nodes/pve1/qemu-server/100.conf", "name: web\n")
+    assert "requires Proxmox VE 9.2." in cluster.refusal(resource, item)
+
+
+def test_host_tunnel_is_for_virtio(cluster):
+    cluster.api.write("nodes/pve1/qemu-server/100.conf", "name: web\nnet7: e1000=BC:24:11:00:00:07,bridge=vmbr0\n")
+    assert "net7.host_tunnel: only valid for the model virtio" in cluster.refusal(VirtualMachine, NIC)
+
+
+def test_server_of_an_esxi_storage_is_fixed(cluster):
+    cluster.writes(Storage, ESXI)
+    moved = ESXI | {"server": "192.0.2.41"}
+    assert "cannot change server" in cluster.refusal(Storage, moved)
+    assert cluster.api.module(Storage, config=[moved], check=True)["failed"]
+    assert [call[0] for call in cluster.writes(Storage, moved | {"recreate": True})] == ["DELETE", "POST"]
+
+
+def test_server_of_an_esxi_storage_can_change_on_9_2(tmp_path, monkeypatch):
+    cluster = Mixed(tmp_path, monkeypatch, "9.2")
+    cluster.writes(Storage, ESXI)
+    assert [call[0] for call in cluster.writes(Storage, ESXI | {"server": "192.0.2.41"})] == ["PUT"]
+
+
+def with_volume_groups(cluster, *names):
+    send, groups = cluster.api.send, {"children": [{"name": name} for name in names]}
+    cluster.api.send = lambda method, path, *more: groups if path.endswith("/disks/lvm") else send(method, path, *more)
+
+
+@pytest.mark.parametrize(
+    ("storages", "rival"),
+    [
+        ([SAN], "san"),
+        ([SAN | {"content": ["vm-vol"]}], "san"),
+        ([SAN | {"content": ["none"]}, SAN | {"storage": "direct", "type": "iscsidirect"}], "direct"),
+    ],
+)
+def test_no_volume_group_is_made_on_a_target_with_disks_of_guests(cluster, storages, rival):
+    lvm = LVM | {"base": "san:0.0.1.scsi-36001"}
+    with_volume_groups(cluster)
+    assert f"a target that the storage {rival} uses for disks" in cluster.refusal(Storage, *storages, lvm)
+    with_volume_groups(cluster, "vg0")
+    cluster.writes(Storage, *storages, lvm)
+
+
+def test_base_may_lose_its_content_in_the_same_run(cluster):
+    cluster.writes(Storage, SAN)
+    with_volume_groups(cluster)
+    writes = cluster.writes(Storage, LVM | {"base": "san:0.0.1.scsi-36001"}, SAN | {"content": ["none"]})
+    assert [call[0] for call in writes] == ["PUT", "POST"]
+
+
+def test_no_lvm_storage_is_made_on_namespaces_for_guests(cluster):
+    nvme = {
+        "storage": "fast",
+        "type": "nvmeof",
+        "subsysnqn": "nqn.2026-01.a:b",
+        "portals": ["192.0.2.30"],
+        "disable": True,
+    }
+    with_volume_groups(cluster, "vg0")
+    assert "fast offers its namespaces as disks" in cluster.refusal(Storage, nvme, LVM | {"base": "fast:uuid-1"})
+
+
+@pytest.mark.parametrize(("gone", "successor"), [("hetzner", "hetznercloud"), ("linode", "linode_v4")])
+def test_retired_dns_api_names_its_successor(cluster, tmp_path, monkeypatch, gone, successor):
+    plugin = {"id": "dns", "type": "dns", "api": gone, "data": {"KEY": "a"}}
+    assert f"no longer has the DNS API {gone}. Use {successor}" in cluster.refusal(AcmePlugin, plugin)
+    cluster.writes(AcmePlugin, plugin | {"api": successor})
+    assert Mixed(tmp_path / "older", monkeypatch, "9.2").writes(AcmePlugin, plugin)
+
+
+def test_stand_in_has_the_parameters_of_each_type(cluster):
+    cluster.writes(Storage, LVM)
+    for method, path, sent in (("POST", "/storage", {**SAN, "disable": "1"}), ("PUT", "/storage/vg", {})):
+        with pytest.raises(ApiError, match="sparse: property is not defined in schema"):
+            cluster.api.send(method, path, {**sent, "sparse": "1"}, 5)

@@ -5,6 +5,7 @@
 """Messages of the watch on a backup server, whose daemon is that of the stand-in."""
 
 import functools
+import json
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import sending, server_spool
@@ -80,3 +81,20 @@ def test_server_that_is_a_node_sends_as_a_node(box):
     box.put("/usr/bin/pveversion")
     sending.send(box, DATA)
     assert [call.split()[0] for call in box.cli.calls] == ["perl"]
+
+
+def test_newer_server_gets_it_in_its_queue(box, monkeypatch):
+    queue, taken = box.path(f"{server_spool.SPOOL}/queue"), {}
+    queue.mkdir()
+
+    def work(_seconds):
+        for file in queue.glob("notification-*"):
+            taken[file.name] = json.loads(file.read_text())
+            file.unlink()
+
+    monkeypatch.setattr(server_spool, "PICKUP_SECONDS", 1)
+    monkeypatch.setattr(server_spool, "Deadline", functools.partial(Deadline, sleep=work))
+    box.cli.answers["journalctl"] = SENT
+    sending.send(box, DATA)
+    ((name, message),) = taken.items()
+    assert (name, message["metadata"]["severity"]) == (f"notification-{message['id']}", "error")

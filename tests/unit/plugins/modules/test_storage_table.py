@@ -15,7 +15,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storag
 from ansible_collections.baremetal.proxmox.plugins.modules import storage
 from pve_rehearsal.standin import apidoc
 
-RELEASES = {"8.4": (8, 4), "9.2": (9, 2)}
+RELEASES = {"8.4": (8, 4), "9.2": (9, 2), "9.3": (9, 3)}
 # a value of each field as a user would write it; where the type matters, by type
 SAMPLES: dict[str, Any] = {
     "content": None,
@@ -61,12 +61,16 @@ SAMPLES: dict[str, Any] = {
     "content-dirs": {"iso": "a"},
     "bwlimit": {"move": 1},
     "is_mountpoint": True,
+    "on-volume-remove": {"discard": True},
+    "subsysnqn": "nqn.2026-01.org.example:a",
+    "portals": ["192.0.2.30"],
+    "fast-io-fail-tmo": 5,
 }
 TYPES = {"boolean": "bool", "integer": "int"}
 
 
 def schema(release: str) -> dict[str, Any]:
-    return apidoc.paths("pve", RELEASES[release][0])
+    return apidoc.paths("pve", release if release == "9.3" else RELEASES[release][0])
 
 
 def sample(one: Field) -> Any:
@@ -86,7 +90,7 @@ def cases(changeable: bool) -> list[Any]:
         # maxfiles is translated and never sent
         if Storage.field(name).known_in(version)
         and name != "maxfiles"
-        and not (changeable and name in variant.fixed.split())
+        and not (changeable and (name in variant.fixed.split() or version >= variant.fixed_since.get(name, (99,))))
     ]
 
 
@@ -108,6 +112,7 @@ def test_post(release: str, label: str, name: str) -> None:
     one = Storage.field(name)
     allowed = Storage.variants[label].choices.get(name) or one.choices or [sample(one)]
     check(params, "type", label)
+    assert label in params[name].get("instance-types", [label])
     for value in allowed:
         check(params, name, one.kind.write(one.read([value] if name == "content" else value)))
 
@@ -117,6 +122,7 @@ def test_put(release: str, label: str, name: str) -> None:
     operation = schema(release)["/storage/{storage}"]["PUT"]
     one = Storage.field(name)
     check(operation["params"], name, one.kind.write(one.read(sample(one))) if name != "content" else "none")
+    assert label in operation["params"][name].get("instance-types", [label])
     assert {"delete", "digest"} <= set(operation["params"])
 
 

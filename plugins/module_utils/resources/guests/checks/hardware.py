@@ -8,12 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ....core.findings import Finding
+from ....core.findings import Finding, dotted, listed
 from ....guests.config import DEFAULT_MEMORY
 from ....guests.devices import Disk
 from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
 from .items import check_balloon
+
+# The pve-manager that came after qemu-server 9.1.18
+_HOST_TUNNEL = (9, 2, 4)
 
 
 def check_hardware(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
@@ -41,3 +44,18 @@ def _check_efi_disk(plan: GuestPlan, disk: Disk, old: Disk) -> Iterator[Finding]
         yield from plan.warn_of_unused("efidisk.pre_enrolled_keys", reason, hint)
     if disk.efi_type != old.efi_type:
         yield from plan.warn_of_unused("efidisk.efitype", reason, hint)
+
+
+def check_host_tunnel(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
+    """An older node drops the whole interface from a configuration with that key (PVE/QemuServer/Network.pm)."""
+    for slot, nic in plan.after.nics.items():
+        old, wanted = plan.before.nics.get(slot), nic.keys.get("host_tunnel")
+        if wanted is None or (old and old.keys.get("host_tunnel") == wanted):
+            continue
+        path = f"networks.{slot}.host_tunnel"
+        if wanted and nic.model not in ("", "virtio"):
+            yield plan.refuse(path, f"only valid for the model virtio, not {nic.model}")
+        versions = {node: view.read_version(node) for node in view.online_nodes}
+        if older := [f"{node} has {dotted(version)}" for node, version in versions.items() if version < _HOST_TUNNEL]:
+            problem = f"requires Proxmox VE {dotted(_HOST_TUNNEL)} or later on all nodes, but {listed(older)}"
+            yield plan.refuse(path, problem, "Upgrade first")

@@ -97,7 +97,7 @@ NETWORK = properties(
         "mtu": within(1, 65520),
         "queues": within(0, 64),
         "rate": NUMBER.read,
-        **dict.fromkeys(("firewall", "link_down"), read_bool),
+        **dict.fromkeys(("firewall", "link_down", "host-tunnel"), read_bool),
     },
     short="model",
 )

@@ -90,7 +90,8 @@ OPTIONS = (
     ),
     Field(
         "networks",
-        "Network interfaces by slot, C(net0) to C(net31). C(model) is V(virtio) by default, and C(tag) is the VLAN tag.",
+        "Network interfaces by slot, C(net0) to C(net31). C(model) is V(virtio) by default, and C(tag) is the VLAN tag."
+        " C(host_tunnel) offloads UDP tunnels of a VirtIO interface, and requires Proxmox VE 9.2.4.",
         slots("network interfaces", _SLOTS["networks"], NETWORK, "model"),
         generated=True,
     ),
