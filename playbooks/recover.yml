@@ -37,6 +37,21 @@
   when: &builds >-
     hostvars[query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve')) | first]['__pve_builds'] | default(false)
 
+- name: Name what the targets of a SAN have to allow
+  hosts: "{{ pve_hosts | default('pve') }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [always, recover]
+  tasks:
+    - name: Run the phase
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_recover
+        tasks_from: initiators
+        rolespec_validate: false
+      when: lookup('baremetal.proxmox.due', 'recover.rejoins')
+
 - name: What the guests need
   ansible.builtin.import_playbook: resources.yml
   vars: {__pve_site: true, __pve_before_guests: true}

@@ -25,11 +25,12 @@ options:
       - V(health), added in 0.6.0, looks at the node's guests and lists their storages, which may wake sleeping disks.
         It also finds out why a storage is inactive.
       - V(strays), added in 0.7.0, looks for guests that run on the node without their configuration.
+      - V(initiators), added in 0.8.0, reads the names that the targets of iSCSI and NVMe storages have to allow.
       - V(private_paths), added in 0.7.0, searches the system's directories for files that not all users may read.
     type: list
     elements: str
     choices: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api, health, strays,
-      private_paths]
+      initiators, private_paths]
     default: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api]
   packages:
     description: Debian packages whose versions to return.
@@ -498,6 +499,12 @@ node:
       type: list
       elements: dict
       version_added: 0.7.0
+    initiators:
+      description:
+        - For each C(type) of storage on a SAN, the C(name) of this node there, and its C(storages). With V(initiators).
+      type: list
+      elements: dict
+      version_added: 0.8.0
     private_paths:
       description:
         - The C(paths) of the files and directories that not all users may read, or that were not searched, and the targets of the
@@ -620,6 +627,10 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
         node |= _health(machine, node, definitions)
     if "strays" in asked and machine.has_proxmox:
         node["strays"] = _list_strays(machine)
+    if "initiators" in asked and machine.has_proxmox:
+        from ..module_utils.disks.initiators import list_initiators
+
+        node["initiators"] = list_initiators(machine)
     if "private_paths" in asked:
         from ..module_utils.node import private_paths
 
@@ -663,7 +674,7 @@ def main() -> None:
             "gather": {
                 "type": "list",
                 "elements": "str",
-                "choices": [*PARTS, "health", "strays", "private_paths"],
+                "choices": [*PARTS, "health", "strays", "initiators", "private_paths"],
                 "default": PARTS,
             },
             "packages": {"type": "list", "elements": "str", "default": []},

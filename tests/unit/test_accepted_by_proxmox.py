@@ -105,3 +105,16 @@ def test_only_a_container_gets_a_route_to_a_gateway_outside_its_subnet(validate,
         pve_guests=[CONTAINER | image | {"kind": kind, "address": "10.1.0.191/24", "gateway": "10.0.0.14"}]
     )
     assert (verdict.errors, any("10.0.0.14" in one for one in verdict.warnings)) == ([], warned)
+
+
+def test_a_vrf_has_addresses_and_a_gateway_of_its_own(validate):
+    uplink = {
+        "name": "eno2.100",
+        "addresses": ["198.51.100.1{{ inventory_hostname[-1] }}/24"],
+        "gateway": "198.51.100.1",
+    }
+    interfaces = [BRIDGE | {"gateway": "192.0.2.254"}, uplink | {"vrf": "vrf_office", "ip_forward": True}]
+    given = {"pve_networks": {"management": {"cidr": "192.0.2.0/24"}}}
+    assert validate(2, pve_network_interfaces=interfaces, **given).errors == []
+    errors = validate(2, pve_network_interfaces=[interfaces[0], uplink], **given).errors
+    assert any("already has a default gateway" in one for one in errors)

@@ -40,6 +40,7 @@ from typing import Any
 INTERFACES = Path("/etc/network/interfaces")
 APPLY_UNIT = "baremetal-network-apply"
 ROLLBACK_UNIT = "baremetal-network-rollback"
+FIREWALL = "/usr/libexec/proxmox/proxmox-firewall"
 VIRTUAL = ("bond", "bridge", "vlan", "OVSBridge", "OVSBond", "OVSIntPort")
 ENDED = ("confirmed", "rolled_back")
 # exit code of ifupdown2 while another instance is running
@@ -222,17 +223,31 @@ class Guard:
             for address in own["addresses"] if lent else []:
                 run("ip", "address", "replace", address, "dev", name)
             for gateway in own["gateways"] if lent else []:
-                run(*ip_for(gateway), "route", "replace", "default", "via", gateway, "dev", name, "onlink")
+                run(
+                    *ip_for(gateway),
+                    "route",
+                    "replace",
+                    "default",
+                    "via",
+                    gateway,
+                    "dev",
+                    name,
+                    "onlink",
+                    *table_of(own),
+                )
             for address in set(interface["addresses"]) - set(own["addresses"]):
                 run("ip", "address", "del", address, "dev", name)
             for gateway in set(interface["gateways"]) - set(own["gateways"]):
-                run(*ip_for(gateway), "route", "del", "default", "via", gateway, "dev", name)
+                run(*ip_for(gateway), "route", "del", "default", "via", gateway, "dev", name, *table_of(interface))
             for route in interface["routes"]:
                 if route not in own["routes"]:
-                    run(*ip_for(route[1]), "route", "del", route[0], "via", route[1], "dev", name)
+                    run(*ip_for(route[1]), "route", "del", route[0], "via", route[1], "dev", name, *table_of(interface))
         for name, address, lent in addresses():
             if lent and address in wanted.get(name, {"addresses": []})["addresses"]:
                 run("ip", "address", "change", address, "dev", name, "valid_lft", "forever", "preferred_lft", "forever")
+        # as Proxmox does after a reload: the connections of each SDN zone with a VRF are tracked by its interfaces
+        if any(map(table_of, [*wanted.values(), *unwanted.values()])) and Path(FIREWALL).exists():
+            run(FIREWALL, "sdn-ct-zones")
 
 
 def run(*argv: str) -> subprocess.CompletedProcess[str]:
@@ -300,6 +315,10 @@ def addresses() -> list[tuple[str, str, bool]]:
 
 def ip_for(address: str) -> list[str]:
     return ["ip", "-6"] if ":" in address else ["ip"]
+
+
+def table_of(interface: dict[str, Any]) -> list[str]:
+    return ["vrf", interface["vrf"]] if interface.get("vrf") else []
 
 
 def stop_dhcp(name: str, version: int) -> None:

@@ -72,7 +72,10 @@ def summary(items: Mapping[str, Mapping[str, Any]], listed: Iterable[str]) -> di
         device["addresses"] += item["addresses"]
         device["dhcp"] += [version for version, key in ((4, "method"), (6, "method6")) if item[key] == "dhcp"]
         device["gateways"] += [item[key] for key in ("gateway", "gateway6") if item[key]]
-        routes = [*item["routes"], *filter(None, (route_of(command, name) for command in item["post_up"]))]
+        if item.get("vrf"):
+            device["vrf"] = item["vrf"]
+        late = (route_of(command, name, item.get("vrf")) or route_of(command, name) for command in item["post_up"])
+        routes = [*item["routes"], *filter(None, late)]
         device["routes"] += [[route["to"], route["via"]] for route in routes]
     return {"interfaces": devices}
 

@@ -328,6 +328,12 @@ class ApiInfo(TypedDict):
     certificates: dict[str, int]
 
 
+class Initiator(TypedDict):
+    type: str
+    name: str
+    storages: list[str]
+
+
 class Stray(TypedDict):
     kind: str
     vmid: str
@@ -395,4 +401,5 @@ class NodeInfo(TypedDict, total=False):
     api: ApiInfo
     readings: list[ReadingInfo]
     strays: list[Stray]
+    initiators: list[Initiator]
     private_paths: PrivatePathsInfo

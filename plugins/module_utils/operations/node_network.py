@@ -70,12 +70,22 @@ options:
         description: IPv4 default gateway.
       gateway6:
         description: IPv6 default gateway.
+      vrf:
+        description:
+          - VRF of the interface, which has to exist on the node. Its gateways and routes are then in that VRF.
+          - With O(state=merged), the present one is kept if you omit this option. An empty string removes it.
+        version_added: 0.8.0
+      ip_forward:
+        description:
+          - Forward the IPv4 packets that arrive here, as on the uplink of an SDN zone with its own VRF.
+          - With O(state=merged), the present setting is kept if you omit this option.
+        version_added: 0.8.0
       mtu:
         description: >-
           MTU, from 1280 to 65520. By default, a VLAN uses the MTU of its parent device, and a bond member uses the MTU of the
           bond. All other interfaces, including bridges, use 1500.
       comments:
-        description: Comment lines.
+        description: Comment lines, without C(${) and C(<%), which ifupdown2 may run as a template.
       slaves:
         description: NICs of a bond.
       bond_mode:

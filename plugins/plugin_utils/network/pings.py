@@ -86,12 +86,19 @@ def required_pings(
                 if name == host:
                     continue
                 later = order.index(name) > order.index(host) if one_by_one else peer.member
-                for theirs, their_mtu in _of(peer.interfaces, networks, address.network):
+                for theirs, their_mtu in _of(_in_vrf_of(item, own, peer.interfaces), networks, address.network):
                     if (later and theirs not in peer.addresses) or _elsewhere(theirs, address, item, own):
                         continue
                     current = int(peer.mtus.get(theirs, 1500)) if later else their_mtu
                     pings[(device, theirs)] = Ping(name, theirs, device, min(mtu, their_mtu, current))
     return list(pings.values())
+
+
+def _in_vrf_of(item: Mapping[str, Any], own: Interfaces, theirs: Interfaces) -> Interfaces:
+    """Return the interfaces of a peer without the addresses in other VRFs, which may have the same subnets."""
+    vrf = terms.vrf_of(item, {str(one["name"]): one for one in own})
+    by_name = {str(one["name"]): one for one in theirs}
+    return [one if terms.vrf_of(one, by_name) == vrf else {**one, "addresses": []} for one in theirs]
 
 
 def _elsewhere(peer: str, address: Any, item: Mapping[str, Any], interfaces: Interfaces) -> bool:

@@ -12,8 +12,8 @@ from ...module_utils.core.findings import listed
 from ...module_utils.core.lost_node import advice
 from ...module_utils.node_loss.rescue import FAILED_OVER
 from . import hints, recover_power, removal_edits
-from .context import Data, Host
-from .model import Note, Problem, Work
+from .context import Data, Host, node_of
+from .model import Call, Note, Problem, Work
 from .recover import (
     BACK,
     OFF,
@@ -27,6 +27,11 @@ from .recover import (
     node_names,
     situations,
 )
+
+_INITIATORS = {
+    "nvmeof": ("NVMe host NQN", "/etc/nvme/hostnqn"),
+    "iscsi": ("iSCSI initiator name", "/etc/iscsi/initiatorname.iscsi"),
+}
 
 
 def _describe(host: Host, result: Data) -> Iterator[Note]:
@@ -82,6 +87,30 @@ def page(host: Host) -> Work:
         yield Note(go_on) if host.run.check_mode else Problem("\n".join([*lines, f"Nothing was changed. {go_on}"]))
 
 
+@PHASE.step("node_info", reads=True)
+def initiators(host: Host) -> Work:
+    if host.name in host.answer("recover.situation").get("rejoining", ()):
+        yield Call({"gather": ["initiators"]})
+
+
+@PHASE.step(reads=True)
+def new_names(host: Host) -> Work:
+    """Before the storages are set up, which fails if a target does not know the node."""
+    return _describe_initiators(host)
+
+
+def _describe_initiators(host: Host) -> Iterator[Note]:
+    for lost in (host.run.host(name) for name in named(host) if name in host.run.play):
+        for one in node_of(lost.answer("recover.initiators")).get("initiators", ()):
+            if one["type"] == "iscsi" and lost.values.get("pve_host_iscsi_initiator"):
+                continue
+            what, file = _INITIATORS[one["type"]]
+            name = f"the new {what} {one['name']}" if one["name"] else f"no {what} in {file} yet"
+            yield Note(
+                f"{lost.name} has {name}. If the target of {listed(one['storages'])} has an access list, add it there."
+            )
+
+
 @PHASE.step(reads=True)
 def outcome(host: Host) -> Work:
     result = _read_result(host)
@@ -91,6 +120,7 @@ def outcome(host: Host) -> Work:
         if guest["action"] == FAILED_OVER and guest["vmid"] not in final:
             yield Note(f"{guest['text']}.")
     yield from _describe(host, result)
+    yield from _describe_initiators(host)
     leaving = named(host, "pve_recover_remove")
     for name in (name for name, one in situations(host).items() if one == OFF and name not in leaving):
         yield Note(f"{name} stays a member. Run the same command when it is back, with its old or a new boot disk.")

@@ -138,6 +138,7 @@ REGISTERED = {
     "__pve_recover_cut_power",
     "__pve_recover_guests",
     "__pve_recover_hold",
+    "__pve_recover_initiators",
     "__pve_recover_login",
     "__pve_recover_preview",
     "__pve_recover_situation",

@@ -138,6 +138,7 @@ def across(by_name: Mapping[str, Any], vrfs: Mapping[str, str]) -> Iterator[Find
     Interfaces can share an address if routes tell them apart, as in a full mesh or with routed guests.
     """
     seen: dict[Any, str] = {}
+    vrfs = {name: vrfs.get(name) or terms.vrf_of(item, by_name) for name, item in by_name.items()}
     for name, item in by_name.items():
         for address in addresses(item):
             shared = stands_alone(address) or address.is_link_local or destinations(item)

@@ -22,6 +22,9 @@ from . import address_checks, mtu
 
 MTU = range(1280, 65521)
 PCI = re.compile(r"[0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}\.[0-7]", re.IGNORECASE)
+# PVE/API2/Network.pm
+TEMPLATE_TAG = re.compile(r"<%|\$\{")
+VRF = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,14}")
 ALLOWED_BELOW = {
     "slaves": ("eth", "bond"),
     "bridge_ports": ("eth", "bond", "vlan", "unknown"),
@@ -38,7 +41,7 @@ def check_interfaces(
 
     C(known) are the names of devices that exist besides those in the list. Without it, a name that the list does not
     define is taken for a NIC, unless it looks like a bond, a bridge or a VLAN. C(partial): the machine may have
-    such an interface already, so that is only a warning. C(vrfs): by interface, for those that are in one.
+    such an interface already, so that is only a warning. C(vrfs): by interface, for those that are in one without the option.
     """
     if not isinstance(config, (list, tuple)):
         return [Finding("", f"expected a list of interfaces, found {_shown(config)}")]
@@ -60,6 +63,7 @@ def check_interfaces(
     findings += [Finding(f"[{name}]", "listed twice") for name in by_name if names.count(name) > 1]
     findings += _ports(by_name, known, partial)
     findings += _parents(by_name, known, partial)
+    findings += _vrfs(by_name, known)
     findings += _circles(by_name)
     findings += _mtu(by_name)
     findings += address_checks.across(by_name, vrfs or {})
@@ -103,6 +107,11 @@ def _single(item: Mapping[str, Any]) -> Iterator[Finding]:
             elif not line.isascii():
                 hint = "Use ASCII only: Proxmox garbles other characters when it writes the file"
                 yield Finding(field, f"non-ASCII characters in {line!r}", hint)
+    for field in ("comments", "ovs_options"):
+        if tag := TEMPLATE_TAG.search(str(item.get(field) or "")):
+            yield Finding(field, f"contains '{tag[0]}', which ifupdown2 may run as a template", "Reword it")
+    if terms.given(item, "vrf") and not VRF.fullmatch(str(item["vrf"])):
+        yield Finding("vrf", f"expected a device name of at most 15 characters, found {_shown(item['vrf'])}")
     yield from address_checks.single(item)
     yield from _KINDS.get(kind, lambda _item: iter(()))(item)
 
@@ -308,6 +317,22 @@ def _port(owner: str, field: str, port: Mapping[str, Any]) -> Iterator[Finding]:
         yield Finding(f"[{owner}].{field}", f"{name} is of type {kind}, expected {types}")
     elif kind != "OVSIntPort" and terms.given(port, "addresses"):
         yield Finding(f"[{name}].addresses", f"not valid on a port of {owner}", f"Move them to {owner}")
+    # Proxmox could no longer write the file
+    if kind != "OVSIntPort" and terms.given(port, "vrf"):
+        yield Finding(f"[{name}].vrf", f"not valid on a port of {owner}", f"Set it on {owner}, and vrf: '' on {name}")
+    if field == "bridge_ports" and terms.given(port, "ip_forward"):
+        yield Finding(f"[{name}].ip_forward", f"not valid on a port of {owner}", f"Set it on {owner}")
+
+
+def _vrfs(by_name: Mapping[str, Any], known: Collection[str] | None) -> Iterator[Finding]:
+    """ifupdown2 creates no VRF that an interface only names (addons/vrf.py)."""
+    for name, item in by_name.items():
+        vrf = str(item.get("vrf") or "")
+        if vrf in by_name:
+            yield Finding(f"[{name}].vrf", f"{vrf} is of type {terms.type_of(by_name[vrf])}, expected a VRF")
+        elif vrf and known is not None and vrf not in known:
+            hint = "Leave this interface out until the node has that VRF, for example from its SDN zone"
+            yield Finding(f"[{name}].vrf", f"no VRF `{vrf}`{did_you_mean(vrf, sorted(known))}", hint)
 
 
 def _ovs_bridges(by_name: Mapping[str, Any], partial: bool) -> Iterator[Finding]:

@@ -68,7 +68,7 @@ def _as_written(line: str, item: Item) -> str:
     command = re.fullmatch(r"(?:post-)?up\s+(.*)", line)
     if not command:
         return line
-    route = route_of(command[1], item["name"])
+    route = route_of(command[1], item["name"], item.get("vrf"))
     return f"post-up {route_command(item, route) if route and route in item['routes'] else command[1]}"
 
 

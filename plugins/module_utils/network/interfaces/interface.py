@@ -44,6 +44,8 @@ FIELDS = {
     "bridge-fd": "bridge_fd",
     "vlan-raw-device": "vlan_raw_device",
     "vlan-id": "vlan_id",
+    "vrf": "vrf",
+    "ip-forward": "ip_forward",
     "ovs-type": "",
     "ovs-ports": "ovs_ports",
     "ovs-bonds": "ovs_bonds",
@@ -53,7 +55,7 @@ FIELDS = {
 HOOKS = {"pre-up": "pre_up", "up": "post_up", "post-up": "post_up", "pre-down": "pre_down", "post-down": "post_down"}
 ROUTE = re.compile(
     r"ip (?:-[46] )?route (?:add|replace|append) (?P<to>\S+/\d+) via (?P<via>[0-9a-fA-F.:]+)"
-    r"(?: dev (?P<dev>\S+))?(?: metric (?P<metric>\d+))?(?: dev (?P<dev2>\S+))?\s*$"
+    r"(?: dev (?P<dev>\S+))?(?: metric (?P<metric>\d+))?(?: dev (?P<dev2>\S+))?(?: vrf (?P<vrf>\S+))?\s*$"
 )
 HWADDRESS = re.compile(r"hwaddress\s+(?:ether\s+)?((?:[0-9a-fA-F]{2}:){5}[0-9a-fA-F]{2})\s*")
 LISTS = ("addresses", "routes", *terms.HOOKS, *terms.PORT_FIELDS)
@@ -65,6 +67,8 @@ DEFAULTS: dict[str, dict[str, Any]] = {
 }
 # In these modes, the kernel checks the links every 100 ms without being asked (bond_option_mode_set in bond_options.c)
 MONITORED_MODES = ("802.3ad", "balance-tlb", "balance-alb")
+# The values that ifupdown2 accepts
+_SWITCHES = ("on", "yes", "1", "off", "no", "0")
 RATES = {"0": "slow", "1": "fast"}
 
 
@@ -83,6 +87,9 @@ def normalize(interface: Mapping[str, Any]) -> dict[str, Any]:
         item[field] = int(item[field]) if str(item[field]).isdecimal() else None
     item["addresses"] = [str(ipaddress.ip_interface(text)) for text in item["addresses"]]
     item["routes"] = [_route(route) for route in item["routes"]]
+    if "vrf" in item:
+        item["vrf"] = item["vrf"] or None
+        item["ip_forward"] = None if item["ip_forward"] is None else terms.boolean(item["ip_forward"])
     _fold_routes(item)
     for field in ("gateway", "gateway6"):
         item[field] = str(ipaddress.ip_address(item[field])) if item[field] else None
@@ -126,15 +133,17 @@ def _route(route: Mapping[str, Any]) -> dict[str, Any]:
 
 def _fold_routes(item: dict[str, Any]) -> None:
     """Converts the leading commands that add routes to routes. Later ones may depend on a command before them."""
-    while item["post_up"] and (route := route_of(item["post_up"][0], item["name"])):
+    while item["post_up"] and (route := route_of(item["post_up"][0], item["name"], item.get("vrf"))):
         item["routes"] += [route] if route not in item["routes"] else []
         item["post_up"] = item["post_up"][1:]
 
 
-def route_of(command: str, name: str) -> dict[str, Any] | None:
-    """The entry of C(routes) that does the same as a command of the interface C(name)."""
+def route_of(command: str, name: str, vrf: str | None = None) -> dict[str, Any] | None:
+    """The entry of C(routes) that does the same as a command of the interface C(name), which is in C(vrf)."""
     match = ROUTE.fullmatch(command.strip())
-    if not match or (match["dev"] or match["dev2"]) not in (None, "$IFACE", name, name.partition(":")[0]):
+    if not match or match["vrf"] != vrf:
+        return None
+    if (match["dev"] or match["dev2"]) not in (None, "$IFACE", name, name.partition(":")[0]):
         return None
     try:
         return None if match["to"].endswith("/0") else _route(match.groupdict())
@@ -241,8 +250,10 @@ def _stanza(stanza: Stanza, found: dict[str, Any]) -> None:
             found[HOOKS[key]].append(value)
         elif key in EXTRA:
             found["extra"][key] = value
-        elif field is None:
+        elif field is None or (field == "ip_forward" and value not in _SWITCHES):
             kept.append(f"{key} {value}".strip())
+        elif field == "ip_forward":
+            found.setdefault(field, value)
         elif field in terms.PORT_FIELDS:
             # ports can be split over several lines
             found[field] = [*found.get(field, []), *terms.name_list(value)]
@@ -292,6 +303,8 @@ def public_item(item: Mapping[str, Any]) -> dict[str, Any]:
             given.pop(field, None)
     if hwaddress := hwaddress_of(item):
         given["hwaddress"] = hwaddress
+    if item.get("ip_forward") is not None:
+        given["ip_forward"] = item["ip_forward"]
     if item["comments"]:
         given["comments"] = "\n".join(item["comments"])
     given["routes"] = [{key: value for key, value in route.items() if value is not None} for route in item["routes"]]

@@ -37,9 +37,9 @@ INTERFACE: dict[str, dict[str, Any]] = {
 }
 for _kind, _names in (
     (_TEXT, ("gateway", "gateway6", "comments", "bond_mode", "bond_xmit_hash_policy", "bond_primary")),
-    (_TEXT, ("vlan_raw_device", "ovs_bridge", "ovs_options", "hwaddress")),
+    (_TEXT, ("vlan_raw_device", "ovs_bridge", "ovs_options", "hwaddress", "vrf")),
     (_NUMBER, ("mtu", "bond_miimon", "bridge_fd", "vlan_id", "ovs_tag")),
-    (_FLAG, ("bridge_vlan_aware", "bridge_stp", "pin")),
+    (_FLAG, ("bridge_vlan_aware", "bridge_stp", "pin", "ip_forward")),
     (_TEXTS, ("addresses", "slaves", "bridge_ports", "ovs_ports", "ovs_bonds")),
     (_TEXTS, ("pre_up", "post_up", "pre_down", "post_down")),
 ):

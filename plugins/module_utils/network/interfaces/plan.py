@@ -14,7 +14,7 @@ from typing import Any
 from ...core.findings import Finding
 from ...node.interfaces import terms
 from ...node.interfaces.file import SOURCE, Document, Line, compose, has_own_order, has_source, parse
-from .checks import check_interfaces
+from .checks import TEMPLATE_TAG, check_interfaces
 from .editor import edit_file, edit_interface
 from .interface import from_stanzas, normalize, of_family, public_item, route_of, same
 from .writer import unknown_lines, write_interface
@@ -54,6 +54,10 @@ def gather_interfaces(text: str, physical: Collection[str] = ()) -> tuple[list[d
         if name not in found and (name != "lo" or interface.options()):
             kept[name] = interface.text().strip().splitlines()
     config = [public_item(item) for name, item in folded.items() if name not in hidden]
+    for entry in config:
+        # an entry may not have such comments, and leaves them alone if it has none
+        if TEMPLATE_TAG.search(entry.get("comments", "")):
+            del entry["comments"]
     return config, {name: lines for name, lines in kept.items() if lines}
 
 
@@ -174,11 +178,18 @@ def _kept(entry: dict[str, Any], old: Item | None, overridden: bool) -> dict[str
     """The item of an entry, with what it leaves to the file."""
     if old is None or overridden:
         return normalize(entry)
-    item = normalize(entry | {name: old[name] for name in ("options", "options6", "extra")})
+    omitted = [name for name in terms.ROUTING if entry.get(name) is None and name in old]
+    item = normalize(entry | {name: old[name] for name in ("options", "options6", "extra", *omitted)})
     if entry.get("comments") is None or item["comments"] == "\n".join(old["comments"]).strip("\n").splitlines():
         item["comments"] = old["comments"]
     # `routes` says nothing about order, so a route that follows a command stays there
-    late = {line: route for line in old["post_up"] if (route := route_of(line, old["name"])) in item["routes"]}
+    late = {
+        line: route
+        for line in old["post_up"]
+        # an entry that does not name the VRF may mean a route of the main table
+        for vrf in (item.get("vrf"), *([None] if "vrf" in omitted else []))
+        if (route := route_of(line, old["name"], vrf)) in item["routes"]
+    }
     if late and item["post_up"] == [line for line in old["post_up"] if line not in late]:
         item |= {"post_up": old["post_up"], "routes": [one for one in item["routes"] if one not in late.values()]}
     return item
@@ -326,7 +337,12 @@ def _findings(
     names = {*known, *document.interfaces}
     if not (found := _checked(after, names)):
         return []
-    old = {finding for finding in _checked(before, names) if not any(f"[{name}]" in finding.path for name in listed)}
+    old = {
+        finding
+        for finding in _checked(before, names)
+        # an entry leaves these options to the file
+        if finding.path.endswith(terms.ROUTING) or not any(f"[{name}]" in finding.path for name in listed)
+    }
     # a hint may name other interfaces, which have changed
     said = {(finding.path, finding.problem) for finding in old}
     return [finding for finding in found if (finding.path, finding.problem) not in said]

@@ -105,7 +105,7 @@ _TYPES = {
 
 
 def _settings(item: Item) -> list[str]:
-    """Options that Proxmox writes in alphabetical order after those of the type."""
+    """Options that Proxmox writes after those of the type: ip-forward, and the others in alphabetical order."""
     kind, name = item["type"], item["name"]
     found = dict(item["extra"])
     if kind not in _TYPES and item["mtu"]:
@@ -116,7 +116,10 @@ def _settings(item: Item) -> list[str]:
             found["vlan-id"] = item["vlan_id"]
     if kind.startswith("OVS") and (options := _ovs_options(item)):
         found["ovs_options"] = options
-    return [f"{key} {found[key]}" for key in sorted(found)]
+    if item.get("vrf"):
+        found["vrf"] = item["vrf"]
+    forward = [] if item.get("ip_forward") is None else [f"ip-forward {'on' if item['ip_forward'] else 'off'}"]
+    return [*forward, *(f"{key} {found[key]}" for key in sorted(found))]
 
 
 def _ovs_options(item: Item) -> str:
@@ -158,7 +161,8 @@ def route_command(item: Item, route: Mapping[str, Any]) -> str:
     """Uses C(replace), because each reload runs the command again."""
     family = " -6" if ":" in route["to"] else ""
     metric = f" metric {route['metric']}" if route["metric"] is not None else ""
-    return f"ip{family} route replace {route['to']} via {route['via']} dev {device(item)}{metric}"
+    vrf = f" vrf {item['vrf']}" if item.get("vrf") else ""
+    return f"ip{family} route replace {route['to']} via {route['via']} dev {device(item)}{metric}{vrf}"
 
 
 def unknown_lines(item: Item) -> list[str]:

@@ -21,7 +21,18 @@ Outline = dict[str, Any]
 OTHER = "other"
 _FIELDS = ("vlan_raw_device", "ovs_bridge", "ovs_options", "bond_mode", "bond_lacp_rate", "match")
 _CREATES = re.compile(r"\b(link|tuntap) add\b|\blink set .*\bname\b|\bsriov_numvfs\b|\b(wg-quick|tunctl|modprobe)\b")
-_OF_NICS = {"address", "netmask", "gateway", "mtu", "hwaddress", "bond_master", "up", "down", *terms.HOOKS}
+_OF_NICS = {
+    "address",
+    "netmask",
+    "gateway",
+    "mtu",
+    "hwaddress",
+    "bond_master",
+    "up",
+    "down",
+    *terms.HOOKS,
+    *terms.ROUTING,
+}
 # ifupdown2 expands what follows these words
 _PATTERNS = {"all", "glob", "regex"}
 _BALANCING = ("balance-rr", "balance-xor", "balance-tlb", "balance-alb")

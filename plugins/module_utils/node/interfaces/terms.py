@@ -34,6 +34,10 @@ OWN = {
     "OVSIntPort": {"ovs_bridge", "ovs_tag", "ovs_options"},
     "OVSPort": {"ovs_bridge", "ovs_tag", "ovs_options", "match", "pin"},
 }
+# Of the types that are devices of their own for the kernel's routing
+ROUTING = ("vrf", "ip_forward")
+for _kind in ("eth", "bond", "bridge", "vlan", "OVSBridge", "OVSIntPort"):
+    OWN[_kind].update(ROUTING)
 FIELDS = COMMON.union(*OWN.values())
 HOOKS = ("pre_up", "post_up", "pre_down", "post_down")
 PORT_FIELDS = ("slaves", "bridge_ports", "ovs_ports", "ovs_bonds")
@@ -96,6 +100,12 @@ def parent_of(interface: Mapping[str, Any]) -> str | None:
         return None
     dotted = re.fullmatch(r"(\S+)\.\d+", name)
     return dotted.group(1) if dotted else str(interface.get("vlan_raw_device") or "") or None
+
+
+def vrf_of(interface: Mapping[str, Any], by_name: Mapping[str, Mapping[str, Any]]) -> str:
+    """Empty for the main routing table. An alias is in the VRF of its device."""
+    device = by_name.get(str(parent_of(interface)), {}) if type_of(interface) == "alias" else interface
+    return str(device.get("vrf") or "")
 
 
 def vlan_id(interface: Mapping[str, Any]) -> Any:

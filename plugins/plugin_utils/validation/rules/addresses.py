@@ -120,21 +120,25 @@ def unreachable(ip: Any) -> bool:
 
 
 def duplicates(inventory: Inventory) -> Iterator[Finding]:
-    """An address belongs to one host."""
+    """In each VRF, an address belongs to one host."""
     owners: dict[Any, dict[str, Place]] = {}
     for host in inventory:
         for use in uses(host):
             if not use.ip.is_link_local() and not _isolated(host, use):
-                owners.setdefault(use.ip, {}).setdefault(host.name, use.place)
-    for ip, places in owners.items():
+                owners.setdefault((_vrf(host, use.interface), use.ip), {}).setdefault(host.name, use.place)
+    for (_table, ip), places in owners.items():
         for name, place in places.items():
             others = [other for other in places if other != name]
             if others:
                 yield place.finding(f"{ip} is also assigned to {listed(others)}")
-    yield from _shared_targets(inventory, owners)
+    yield from _shared_targets(inventory, {ip for table, ip in owners if not table})
 
 
-def _shared_targets(inventory: Inventory, owners: Mapping[Any, Any]) -> Iterator[Finding]:
+def _vrf(host: Host, interface: Mapping[str, Any] | None) -> str:
+    return terms.vrf_of(interface, {str(one["name"]): one for one in interfaces(host)}) if interface else ""
+
+
+def _shared_targets(inventory: Inventory, owners: Collection[Any]) -> Iterator[Finding]:
     """Two inventory names of one host: the same C(ansible_host), whether address or name, on the same port."""
     targets: dict[tuple[str, Any], list[str]] = {}
     for host in inventory:
@@ -160,7 +164,7 @@ def in_networks(inventory: Inventory) -> Iterator[Finding]:
             if main and any(one.net.version == use.ip.version for one in management):
                 candidates = [one for one in management if one.net.version == use.ip.version]
             known = any(use.ip in one.net for one in candidates)
-            private = unreachable(use.ip) or use.ip in alone or _isolated(host, use)
+            private = unreachable(use.ip) or use.ip in alone or _isolated(host, use) or _vrf(host, use.interface)
             if candidates and (complete or known) and not private:
                 yield from _in_network(use, candidates)
 
@@ -197,7 +201,12 @@ def gateways(inventory: Inventory) -> Iterator[Finding]:
 
     On a bridge without ports, the host is the router of its guests.
     """
-    owners = {use.ip: use for host in inventory for use in uses(host) if not _without_ports(host, use)}
+    owners = {
+        use.ip: use
+        for host in inventory
+        for use in uses(host)
+        if not (_without_ports(host, use) or _vrf(host, use.interface))
+    }
     for host in inventory:
         for name, home in host.networks.items():
             if home.gateway in owners and not home.gateway.is_link_local():
@@ -206,7 +215,7 @@ def gateways(inventory: Inventory) -> Iterator[Finding]:
         for interface in interfaces(host):
             for key in ("gateway", "gateway6"):
                 ip = address(interface.get(key))
-                if ip is not None and not ip.is_link_local():
+                if ip is not None and not ip.is_link_local() and not _vrf(host, interface):
                     yield from _gateway(host, interface_place(host, interface, key), ip, owners)
 
 

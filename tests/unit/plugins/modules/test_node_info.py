@@ -427,3 +427,10 @@ def test_a_disabled_network_needs_a_repair(world: World, monkeypatch: pytest.Mon
     assert "networking_repairs" not in run(monkeypatch, node_info, world, arguments)["node"]
     world.cli.networking = "disabled"
     assert run(monkeypatch, node_info, world, arguments)["node"]["networking_repairs"] == ["enable"]
+
+
+def test_names_on_a_san_are_read_for_the_storages_of_the_node(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    world.write("etc/nvme/hostnqn", "nqn.new\n")
+    world.write("etc/pve/storage.cfg", "nvmeof: fast\n\nnvmeof: off\n\tdisable\n\niscsi: far\n\tnodes pve1\n")
+    node = run(monkeypatch, node_info, world, {"gather": ["initiators"]})["node"]
+    assert node["initiators"] == [{"type": "nvmeof", "name": "nqn.new", "storages": ["fast"]}]

@@ -291,3 +291,23 @@ def test_a_failover_that_the_first_call_has_found_has_its_line():
     run = after_survey(pve_recover_confirm="pve3", __pve_recover_guests={}, __pve_recover_hold={"guests": guests})
     assert task(run, "recover.outcome").notes[0] == "runs."
     assert "a forecast." not in task(run, "recover.outcome").notes
+
+
+@pytest.mark.parametrize("step", ["new_names", "outcome"])
+@pytest.mark.parametrize("own_name", [None, "iqn.2026-01.org.example:pve3"])
+def test_new_names_on_a_san_are_told(step, own_name):
+    initiators = [
+        {"type": "nvmeof", "name": "nqn.new", "storages": ["fast"]},
+        {"type": "iscsi", "name": "iqn.new", "storages": ["san"]},
+    ]
+    lost = {
+        LOGIN: {"up": True},
+        READ: {"node": {}, "rc": 127},
+        "__pve_recover_initiators": {"node": {"initiators": initiators}},
+    }
+    given = {"lost": lost, **({"pve_host_iscsi_initiator": own_name} if own_name else {})}
+    asked = [name for name in NODES if task(after_survey(name, **given), "recover.initiators").calls]
+    assert asked == ["pve3"]
+    notes = task(after_survey(**given), f"recover.{step}").notes
+    assert notes[0].startswith("pve3 has the new NVMe host NQN nqn.new. If the target of fast has")
+    assert len(notes) == (1 if own_name else 2)

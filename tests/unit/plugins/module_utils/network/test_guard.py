@@ -301,3 +301,14 @@ def test_mtu_that_the_device_refuses_rolls_back(world: World, actual: int, state
     world.answers["ip link show dev eno1"] = (0, f"2: eno1: <UP> mtu {actual} qdisc mq")
     world.guard().apply()
     assert world.now()["state"] == state
+
+
+def test_routes_of_a_vrf_are_removed_there(world: World, monkeypatch: Any) -> None:
+    monkeypatch.setattr(guard, "FIREWALL", str(world.etc))
+    uplink = device(gateways=["10.0.0.9"], routes=[["10.9.0.0/16", "10.0.0.9"]], vrf="red")
+    world.guard().settle({"interfaces": {"eno2": device(vrf="red")}}, {"interfaces": {"eno2": uplink}})
+    assert [call for call in world.calls if "address show" not in call] == [
+        "ip route del default via 10.0.0.9 dev eno2 vrf red",
+        "ip route del 10.9.0.0/16 via 10.0.0.9 dev eno2 vrf red",
+        f"{world.etc} sdn-ct-zones",
+    ]
