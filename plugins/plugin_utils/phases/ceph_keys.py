@@ -39,6 +39,6 @@ def renewals(host: Host) -> Work:
                 f"Ceph no longer accepts the key of storage {key['storage']} in {key['path']}."
                 " See 'Renew the keys of storages' in docs/ceph.md"
             )
-    if names and plan(host).first:
+    if names and (first := plan(host).first):
         changes = [Change("renew", f"the Ceph key of storage {name}") for name in names]
-        yield Call({"storages": names}, changes, on=plan(host).first)
+        yield Call({"storages": names}, changes, on=first)

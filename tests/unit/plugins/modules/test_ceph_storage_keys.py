@@ -12,6 +12,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_storage_keys import CephStorageKeys
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import ceph
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import SEEN, Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
 
 from ..module_utils.ceph.fake_ceph import FakeCeph
 from ..module_utils.fake_api import run_module
@@ -103,3 +104,4 @@ def test_the_plan_has_a_line_for_each_added_storage_and_a_note_on_the_rest(tmp_p
     *notes, call = ceph.storage_keys(run.own)
     assert (call.arguments, len(call.changes)) == ({"storages": renewed}, len(renewed))
     assert len(notes) == 4 - len(renewed) and "priv/ceph/own.keyring" in notes[-1]
+    assert task(run, "ceph.storage_keys").problems == []
