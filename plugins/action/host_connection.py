@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+import time
 from pathlib import Path
 from typing import Any
 
@@ -14,16 +15,20 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.core.errors import Timeout
 from ..module_utils.core.wait import Deadline
 from ..plugin_utils.common import login
-from ..plugin_utils.install import new_host_key
+from ..plugin_utils.install import new_host_key, progress
 from ..plugin_utils.install.host_keys import Connection, Undecided
 
 SPEC = {
     "wait_for": {"type": "str", "choices": ["up", "down"]},
     "timeout": {"type": "int", "default": 900},
     "hint": {"type": "str"},
+    "fail_if_denied": {"type": "bool", "default": False},
     "host_keys": {"type": "list", "elements": "str"},
 }
 _BOOT = Path("/proc/sys/kernel/random/boot_id")
+_DENIED = re.compile(r"Permission denied \(|Too many authentication failures")
+# in a row
+_DENIALS = 3
 
 
 class ActionModule(ActionBase):
@@ -34,18 +39,30 @@ class ActionModule(ActionBase):
         given = self.validate_argument_spec(SPEC)[1]
         wanted = None if self._task.check_mode else given["wait_for"]
         found: dict[str, Any] = {}
+        name = (task_vars or {}).get("inventory_hostname")
+        deadline, reminded, denials = Deadline(given["timeout"]), time.monotonic(), 0
 
         def probe() -> tuple[bool, str | None]:
+            nonlocal reminded, denials
             found.clear()
             found.update(self._login())
-            return wanted in (None, "up" if found["up"] else "down"), found.get("error")
+            error = found.get("error", "")
+            is_denied = given["fail_if_denied"] and (_DENIED.search(error) or new_host_key.is_about_host_key(error))
+            denials = denials + 1 if is_denied else 0
+            if time.monotonic() - reminded >= progress.REMINDER_SECONDS:
+                seen = error or "it answers"
+                self._display.display(f"{name}: waiting up to {deadline.left:.0f} s more until it is {wanted}: {seen}")
+                reminded = time.monotonic()
+            return denials >= _DENIALS or wanted in (None, "up" if found["up"] else "down"), found.get("error")
 
-        name = (task_vars or {}).get("inventory_hostname")
         try:
-            Deadline(given["timeout"]).until(f"{name} to be {wanted}", probe, interval=2)
+            deadline.until(f"{name} to be {wanted}", probe, interval=2)
         except Timeout as error:
             error.hint = given["hint"]
             return {"failed": True, "changed": False, "msg": str(error)}
+        if denials >= _DENIALS:
+            problem = f"{name}: the login is denied: {found['error']} {given['hint'] or ''}"
+            return {"failed": True, "changed": False, "msg": problem.strip()}
         if given["host_keys"] is not None and new_host_key.is_about_host_key(found.get("error", "")):
             try:
                 return self._replace_host_key(given["host_keys"], found)

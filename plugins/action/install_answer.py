@@ -26,9 +26,9 @@ from ..module_utils.core.findings import Finding
 from ..module_utils.core.parsers import tidied
 from ..module_utils.node.files import write
 from ..module_utils.node.hardware.serials import is_distinctive
-from ..plugin_utils.install import boot_server, controller, dhcp, iso, methods
+from ..plugin_utils.install import abilities, boot_server, controller, dhcp, iso, methods
 from ..plugin_utils.install import server as install_server
-from ..plugin_utils.install.answer import answer, problems
+from ..plugin_utils.install.answer import answer, dhcp_vlan, problems
 from ..plugin_utils.install.images import PRODUCTS, Product
 from ..plugin_utils.validation.forms import converted
 from ..plugin_utils.validation.raw import plain
@@ -49,6 +49,8 @@ SPEC = {
     "state": {"type": "str", "choices": ["present", "withdrawn", "absent"], "default": "present"},
 }
 YEARS = 10
+# The files of a machine that only count while its answer is offered, and those that the next run needs
+_PASSING, _LASTING = ("json", "seen", "failed"), ("asked", "report")
 
 
 class ActionModule(ActionBase):
@@ -80,7 +82,7 @@ def _apply(directory: Path, given: Mapping[str, Any]) -> dict[str, Any]:
     with install_server.locked(directory):
         if given["state"] == "present":
             return {"url": _offer(directory, given)}
-        for kind in ("json", "asked", "report") if given["state"] == "absent" else ("json",):
+        for kind in (*_PASSING, *_LASTING) if given["state"] == "absent" else _PASSING:
             (directory / f"{given['host']}.{kind}").unlink(missing_ok=True)
     return {}
 
@@ -107,26 +109,31 @@ def _offer(directory: Path, given: Mapping[str, Any], check_mode: bool = False) 
     host, product = given["host"], PRODUCTS[given["product"]]
     variables = _checked(host, given["variables"], product)
     method = _method(given)
-    _refuse(host, _file_problems(directory, given, variables))
+    # pve_install_media is a copy of the prepared image
+    source = Path(given["image"] or directory / product.image)
+    image = iso.read(source) if source.is_file() else None
+    _refuse(host, _file_problems(image, given, variables))
     address = given["address"] or _own_address(variables["pve_host_address"])
     ports = {"pve_install_port": given["port"]}
     if method.over_network:
         ports["pve_install_boot_port"] = given["boot_port"]
     _refuse(host, controller.problems(address, ports))
-    url = f"https://{address}:{given['port']}"
+    _refuse(host, abilities.ipv6_problems(image, product, address))
+    url = f"https://{controller.in_url(address)}:{given['port']}"
     if check_mode:
         return url
     if not install_server.running(directory):
         # The answers of a killed run: their machines may have a system by now
-        for file in (*directory.glob("*.json"), directory / "strangers"):
+        for file in (*directory.glob("*.json"), *directory.glob("*.read"), directory / "strangers"):
             file.unlink(missing_ok=True)
     _make_identity(directory)
     if given["image"]:
-        _refuse(host, _other_images(directory, given))
-        _prepare(Path(given["image"]), directory, url, product, method)
-    for kind in ("asked", "report"):
+        _refuse(host, _other_images(directory, given, dhcp_vlan(variables)))
+        _prepare(source, directory, url, product, method, dhcp_vlan(variables))
+    for kind in ("seen", "failed", *_LASTING):
         (directory / f"{host}.{kind}").unlink(missing_ok=True)
-    write(directory / f"{host}.json", json.dumps(_machine(given, variables)), 0o600)
+    machine = _machine(given, variables) | {"url": url, "silent_causes": list(abilities.silent_causes(image, product))}
+    write(directory / f"{host}.json", json.dumps(machine), 0o600)
     if not install_server.running(directory):
         _start(install_server, directory, given["port"], url, "pve_install_port")
     if method.over_network:
@@ -150,34 +157,41 @@ def _machine(given: Mapping[str, Any], variables: Mapping[str, Any]) -> dict[str
         "product": given["product"],
         "image": given["image"],
         "method": method.name,
+        "vlan": dhcp_vlan(variables),
         "answer": answer(variables),
         "secret": secrets.token_urlsafe(32),
         "ticket": secrets.token_hex(16) if method.over_network else None,
     }
 
 
-def _file_problems(directory: Path, given: Mapping[str, Any], variables: Mapping[str, Any]) -> Iterator[Finding]:
+def _file_problems(
+    image: iso.Contents | None, given: Mapping[str, Any], variables: Mapping[str, Any]
+) -> Iterator[Finding]:
     product, method = PRODUCTS[given["product"]], _method(given)
-    # pve_install_media is a copy of the prepared image
-    image = Path(given["image"] or directory / product.image)
     if not given["image"] and method is not methods.MEDIA:
         yield Finding(product.iso, f"required with the method {method.name}")
-    elif image.is_file():
-        yield from iso.problems(iso.read(image), product, variables.get("pve_install_answer") or {})
+    elif image:
+        unfit = list(iso.problems(image, product, variables.get("pve_install_answer") or {}))
+        yield from unfit or abilities.problems(image, product, variables)
     elif given["image"]:
-        yield Finding(product.iso, f"there is no file {image} on the controller")
+        yield Finding(product.iso, f"there is no file {given['image']} on the controller")
     if method is methods.HTTP and not Path(given["ipxe"]).is_file():
         problem = f"there is no file {given['ipxe']} on the controller"
         yield Finding("pve_install_ipxe", problem, "Install the package ipxe")
 
 
-def _other_images(directory: Path, given: Mapping[str, Any]) -> Iterator[Finding]:
+def _other_images(directory: Path, given: Mapping[str, Any], vlan: int | None) -> Iterator[Finding]:
     """There is one prepared image for each product, and another machine may be reading it."""
     for name, other in install_server.Machines(directory):
         shared = name != given["host"] and other.get("product") == given["product"]
         if shared and other["image"] not in (None, given["image"]):
             problem = f"{name} is being installed from {other['image']}"
             yield Finding(PRODUCTS[given["product"]].iso, problem, "Run the playbook again when it is done")
+            return
+        # over the network, the tag is not in the image
+        if shared and not (_method(given).over_network or other.get("ticket")) and other.get("vlan") != vlan:
+            problem = f"{name} is being installed from an image with another VLAN tag"
+            yield Finding(abilities.DHCP_VLAN, problem, "Run the playbook again when it is done")
             return
 
 
@@ -190,7 +204,8 @@ def _serve_network(directory: Path, given: Mapping[str, Any], url: str) -> None:
 
 
 def _dhcp_lines(given: Mapping[str, Any], url: str) -> str:
-    return dhcp.lines(given["dhcp_server"], f"http://{urlsplit(url).hostname}:{given['boot_port']}")
+    address = controller.in_url(str(urlsplit(url).hostname))
+    return dhcp.lines(given["dhcp_server"], f"http://{address}:{given['boot_port']}")
 
 
 def _refuse(host: str, findings: Iterable[Finding]) -> None:
@@ -248,17 +263,22 @@ def _make_identity(directory: Path) -> None:
     write(directory / "server.pem", text.decode(), 0o600)
 
 
-def _prepare(image: Path, directory: Path, url: str, product: Product, method: methods.Method) -> None:
+def _prepare(
+    image: Path, directory: Path, url: str, product: Product, method: methods.Method, vlan: int | None
+) -> None:
     """Adds to the image where the installer gets its answer."""
     secret = (directory / "secret").read_text()
     if method.over_network:
         secret = install_server.network_secret(secret)
-    settings = {"url": f"{url}/{secret}/answer", "cert_fingerprint": install_server.fingerprint(directory)}
+    server = {"url": f"{url}/{secret}/answer", "cert_fingerprint": install_server.fingerprint(directory)}
+    settings = {"mode": "http", "http": server}
     if method.over_network:
         iso.split(image, settings, boot_server.files_of(directory, product.name))
     else:
         write(directory / product.url, f"{url}/{secret}/{product.image}", 0o600)
-        iso.prepare(image, settings, directory / product.image, directory / product.digest)
+        # older installers refuse the key
+        tag = {"vlan_id": vlan} if vlan else {}
+        iso.prepare(image, {**settings, **tag}, directory / product.image, directory / product.digest)
 
 
 def _start(program: ModuleType, directory: Path, port: int, url: str, variable: str) -> None:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import re
 from typing import Any
 
@@ -40,6 +41,9 @@ class ActionModule(ActionBase):
         if install and (reason := lasting.why_lost(given["known_hosts"])):
             problem = f"{given['known_hosts']} gets the SSH host keys of new machines, but {reason}"
             result["warnings"] = [f"pve_install_known_hosts: {problem}. Add them to your own known_hosts."]
+        # other connections than SSH may have no user
+        with contextlib.suppress(KeyError):
+            result["user"] = self._connection.get_option("remote_user")
         return result | {"changed": False, "system": system, "install": install, "members": self.members}
 
     def _answer(self, interrupted: bool) -> str | None:

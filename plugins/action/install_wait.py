@@ -15,6 +15,16 @@ from ..plugin_utils.validation.raw import plain
 
 SPEC = {
     "hosts": {"type": "list", "elements": "str", "required": True},
+    "booted": {
+        "type": "list",
+        "elements": "dict",
+        "default": [],
+        "options": {
+            "host": {"type": "str", "required": True},
+            "boot_timeout": {"type": "int", "required": True},
+            "timeout": {"type": "int", "required": True},
+        },
+    },
     "directory": {"type": "path", "required": True},
     "timeout": {"type": "int", "default": 3600},
 }
@@ -28,6 +38,10 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         given = plain(self.validate_argument_spec(SPEC)[1])
-        patience = 0 if self._task.check_mode else given["timeout"]
-        found = progress.follow(Path(given["directory"]), given["hosts"], patience, self._display.display)
+        directory = Path(given["directory"])
+        booted = {one["host"]: progress.Limits(one["boot_timeout"], one["timeout"]) for one in given["booted"]}
+        if self._task.check_mode:
+            found = progress.read(directory, [*given["hosts"], *booted])
+        else:
+            found = progress.Watch(directory, given["hosts"], given["timeout"], booted, self._display.display).follow()
         return {"changed": False, **asdict(found)}

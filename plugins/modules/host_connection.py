@@ -11,6 +11,7 @@ short_description: Check whether a host accepts logins, or wait until that chang
 version_added: 0.2.0
 description:
   - Connects like any other task, so that proxies and ports of the inventory count. A host that is off is not an error.
+  - While it waits, it says every two minutes what it has last seen.
 options:
   wait_for:
     description: Wait until the host accepts logins (V(up)), or no longer does (V(down)). Ignored in check mode.
@@ -23,6 +24,11 @@ options:
   hint:
     description: What to tell the user if the time is up.
     type: str
+  fail_if_denied:
+    description: End the wait with O(hint) as soon as the host keeps denying the login, or has the wrong host key.
+    type: bool
+    default: false
+    version_added: 0.8.0
   host_keys:
     description:
       - Fingerprints of SSH host keys that the user has checked, such as V(SHA256:...).

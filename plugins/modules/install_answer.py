@@ -16,7 +16,7 @@ description:
   - The server only answers requests with a secret from the image. A machine gets its answer once. The server ends when no answer
     is left, or when Ansible ends.
   - When the machine has its answer, there is a file C(HOST.asked) in the directory. C(HOST.report) has the SSH host key of the
-    installed system.
+    installed system. If the request or the report shows that the installation cannot succeed, C(HOST.failed) has the cause.
   - If C(pve_install_method) in O(variables) is V(pxe) or V(http), it also starts an HTTP server that boots the machine with iPXE.
   - The role C(baremetal.proxmox.pve_install) runs these steps in the right order.
 options:

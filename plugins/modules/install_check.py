@@ -61,6 +61,11 @@ install:
   description: Whether to install the machine.
   returned: success
   type: bool
+user:
+  description: The user that Ansible logs in as, null if it leaves that to ssh.
+  returned: if the connection has one
+  type: str
+  version_added: 0.8.0
 members:
   description: Names of the nodes in its cluster.
   returned: success

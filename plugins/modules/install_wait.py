@@ -12,20 +12,39 @@ short_description: Wait for installations, and say which are missing
 version_added: 0.4.0
 description:
   - Follows the machines that M(baremetal.proxmox.install_answer) has an answer for, and prints a line whenever one moves on, or a
-    machine asks in vain.
-  - It does not fail for missing machines, but returns them.
+    machine asks in vain. Every two minutes, it says what was last seen of each machine, and what is still missing.
+  - It does not fail for missing machines, but returns them. C(HOST.failed) in the directory has the cause.
 options:
   hosts:
-    description: Inventory names of the machines.
+    description: Inventory names of the machines that somebody starts by hand, in any order.
     type: list
     elements: str
     required: true
+  booted:
+    description: The machines that are booting already.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.8.0
+    suboptions:
+      host:
+        description: Inventory name of the machine.
+        type: str
+        required: true
+      boot_timeout:
+        description: Seconds until it has to ask for its answer.
+        type: int
+        required: true
+      timeout:
+        description: Seconds from then until it has to report.
+        type: int
+        required: true
   directory:
     description: The directory of M(baremetal.proxmox.install_answer).
     type: path
     required: true
   timeout:
-    description: Stop waiting when no machine has begun or ended its installation for this many seconds.
+    description: Stop waiting for O(hosts) when none of them has begun or ended its installation for this many seconds.
     type: int
     default: 3600
 extends_documentation_fragment:

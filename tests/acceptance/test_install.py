@@ -216,7 +216,8 @@ def test_each_failure_stops_its_machine_and_the_next_run_goes_on(site: Site) -> 
     assert "X2" in failed["pve2"]["msg"]
     assert "401" in failed["pve3"]["msg"]
     assert address in failed["pve4"]["msg"]
-    assert [failed[host]["elapsed"] >= 2 for host in ("pve5", "pve6")] == [True, True]
+    assert "has not asked for its answer file within 2 s" in failed["pve5"]["msg"]
+    assert "has not ended within 2 s" in failed["pve6"]["msg"]
     assert [file.name for file in site.state.glob("pve*")] == ["pve6.asked"]
     assert {path.partition("/")[0] for _method, path, _content in site.bmc.writes}.isdisjoint({"S2", "S3", "S4"})
     assert [bool(machine.installed) for machine in site.machines] == [True, *[False] * 5]

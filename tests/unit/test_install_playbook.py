@@ -8,9 +8,11 @@ import socket
 
 import pytest
 import yaml
+from pve_rehearsal.rack.metal import installer
 from site_playbook import runner
 
 VARIABLES = {
+    "ansible_user": "root",
     "pve_cluster_name": "prod",
     "pve_networks": {"management": {"cidr": "192.0.2.0/24", "gateway": "192.0.2.1"}},
     "pve_network_interfaces": [{"name": "vmbr0", "bridge_ports": ["eno1"], "addresses": ["{{ ansible_host }}/24"]}],
@@ -53,3 +55,42 @@ def test_a_job_of_awx_spares_one_machine_and_names_the_one_that_failed(tmp_path_
     assert run.code == 2, run.output
     assert "a job in an execution environment does not remember which machines were installed" in run.output
     assert "Not installed: pve2. Correct the errors above and run the playbook again." in run.output
+
+
+def from_a_stick(tmp_path_factory, tmp_path, ssh_says, *arguments, **changed):
+    ssh, inventory = tmp_path / "ssh", tmp_path / "hosts.yml"
+    ssh.write_text(f'#!/bin/sh\n[ "$1" = -G ] && exec ssh -F none "$@"\necho "{ssh_says}" >&2\nexit 255\n')
+    ssh.chmod(0o755)
+    variables = {
+        **VARIABLES,
+        "ansible_host": "192.0.2.11",
+        "pve_install_serial": "S1",
+        "pve_install_method": "stick",
+        "pve_install_address": "127.0.0.1",
+        "pve_install_iso": str(installer.make_image(tmp_path)),
+        "pve_install_directory": str(tmp_path / "state"),
+        "pve_install_known_hosts": str(tmp_path / "known_hosts"),
+        **changed,
+    }
+    hosts = {"pve1": {name: value for name, value in variables.items() if value is not None}}
+    inventory.write_text(yaml.safe_dump({"pve": {"hosts": hosts}}))
+    return runner(tmp_path_factory)(inventory, *arguments, playbook="install.yml", ANSIBLE_SSH_EXECUTABLE=str(ssh))
+
+
+@pytest.mark.system
+@pytest.mark.parametrize(("user", "arguments"), [(None, []), ("admin", []), (None, ["--user=root"]), ("root", [])])
+def test_an_installation_needs_root_as_its_user(tmp_path_factory, tmp_path, user, arguments):
+    run = from_a_stick(tmp_path_factory, tmp_path, "Connection timed out", "--check", *arguments, ansible_user=user)
+    is_root = user == "root" or bool(arguments)
+    assert (run.code == 0, "pve1: ansible_user: expected root" not in run.output) == (is_root, is_root), run.output
+
+
+@pytest.mark.system
+def test_a_denied_login_fails_at_once(tmp_path_factory, tmp_path):
+    (tmp_path / "state").mkdir()
+    (tmp_path / "state/pve1.report").write_text("ssh-ed25519 AAAAC3N")
+    denied = "root@192.0.2.11: Permission denied (publickey,password)."
+    run = from_a_stick(tmp_path_factory, tmp_path, denied, pve_install_boot_timeout=40)
+    assert run.code == 2
+    assert "pve1: the login is denied" in run.output
+    assert "check ansible_user" in run.output

@@ -44,6 +44,14 @@ def public_key(line: str) -> str | None:
     return f"{found['type']} {found['data']}" if found else None
 
 
+def without_comment(line: str) -> str:
+    """Return the options and the key, whatever characters follow. A line that is only a comment becomes empty."""
+    found = _LINE.fullmatch(line.strip().replace("\t", " "))
+    if line.lstrip().startswith("#"):
+        return ""
+    return found.string[: found.end("data")] if found else line
+
+
 def login_problem(line: str) -> str | None:
     """Say why a key on this line could not log in."""
     found = _parsed(line)

@@ -11,9 +11,8 @@ from __future__ import annotations
 
 import re
 import secrets
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
@@ -23,46 +22,36 @@ from ansible.utils.encrypt import do_encrypt
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding
 from ...module_utils.node.hardware.serials import is_distinctive
-from ...module_utils.node.interfaces import terms
-from ..common.ip import address, network
-from . import methods
+from ...module_utils.security.keys import without_comment
+from ..common.ip import address
+from . import first_network, methods
+from .abilities import DHCP_VLAN
+from .disk_filter import PARTITION, disk_filter, own_property
 from .images import PVE, Product
+from .management import Management
 from .options import option_problems, section
 
 VARIABLES = (
     "pve_host_name", "pve_host_domain", "pve_host_address", "pve_networks", "pve_network_interfaces",
     "pve_install_serial", "pve_install_mac", "pve_install_disks", "pve_install_filesystem", "pve_install_dns",
     "pve_install_root_password", "pve_install_ssh_keys", "pve_install_answer", "pve_install_method",
+    "pve_network_state", DHCP_VLAN,
 )  # fmt: skip
 RAID = ("zfs", "btrfs")
 MAC = re.compile(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}")
 # crypt(5)
-HASH = re.compile(r"\$(?:[1567y]|2[aby]|gy)\$\S+")
+HASH = re.compile(r"\$(?:[1567y]|2[aby]|gy)\$[!-~]+")
 SHORTEST_PASSWORD = 8
 _BY_ID = re.compile(r"/dev/disk/by-id/([\w.:+=@-]+)")
 # systemd.net-naming-scheme(7)
 _KERNEL_NAME = re.compile(r"eth\d+|(?:en|ib|wl)(?:[bcdiopPsuvX]\d\w*|a\w+i\d+|x[0-9a-f]{12})|ib\d+")
 _LONGEST_NAME = 253
 _LABEL = re.compile(r"[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?")
-_PARTITION = re.compile(r"-part\d+$")
-# Properties that have the rest of a link's name, with what may follow (udev rules 60-persistent-storage)
-_PROPERTIES = (
-    ("ata-", "ID_SERIAL", ""),
-    ("virtio-", "ID_SERIAL", ""),
-    ("scsi-0", "ID_SERIAL", ""),
-    ("scsi-3", "ID_SERIAL", ""),
-    ("wwn-", "ID_WWN_WITH_EXTENSION", ""),
-    ("nvme-eui.", "ID_WWN", ""),
-    ("nvme-nvme.", "ID_WWN", ""),
-    ("nvme-uuid.", "ID_WWN", ""),
-    # the number of the namespace
-    ("nvme-", "ID_SERIAL", "*"),
-)
 
 
 def answer(given: Mapping[str, Any]) -> dict[str, Any]:
     """By section, for variables without findings."""
-    management = _Management(given)
+    management = Management(given)
     # without one, nobody knows it, and root logs in with a key
     password = str(given.get("pve_install_root_password") or secrets.token_urlsafe(24))
     filesystem = given["pve_install_filesystem"]
@@ -90,7 +79,8 @@ def answer(given: Mapping[str, Any]) -> dict[str, Any]:
                 "cidr": str(management.net),
                 "gateway": str(management.gateway),
                 "dns": str(given.get("pve_install_dns") or management.gateway),
-                "filter": management.nic,
+                # a bond needs none
+                **({"filter": management.nic} if management.nic else {}),
             },
             "disk-setup": disks,
         },
@@ -112,9 +102,28 @@ def _hashed(password: str) -> str:
 
 
 def _keys(given: Mapping[str, Any]) -> list[str]:
-    """Public keys. By default, those of whoever runs Ansible."""
-    own = (path.read_text().strip() for path in sorted(Path.home().glob(".ssh/id_*.pub")))
-    return list(given.get("pve_install_ssh_keys") or own)
+    """Public keys. By default, those of whoever runs Ansible.
+
+    With any other character than ASCII in its configuration, an installer before 9.2.9 cannot report.
+    """
+    own = (path.read_text(errors="replace").strip() for path in sorted(Path.home().glob(".ssh/id_*.pub")))
+    texts = map(str, given.get("pve_install_ssh_keys") or own)
+    return ["\n".join(line if line.isascii() else without_comment(line) for line in text.split("\n")) for text in texts]
+
+
+def _bond(given: Mapping[str, Any]) -> Mapping[str, object]:
+    return section(section(given.get("pve_install_answer"), "network"), "bond")
+
+
+def _tag(given: Mapping[str, Any]) -> object:
+    """Of the installed system."""
+    return section(section(given.get("pve_install_answer"), "network"), "vlan").get("vid")
+
+
+def dhcp_vlan(given: Mapping[str, Any]) -> int | None:
+    """The tag with which the installer itself uses the network."""
+    chosen = given.get(DHCP_VLAN)
+    return int(str((_tag(given) if chosen in (None, "") else chosen) or 0)) or None
 
 
 def _merged(base: Mapping[str, Any], more: Mapping[str, Any]) -> dict[str, Any]:
@@ -126,96 +135,12 @@ def _merged(base: Mapping[str, Any], more: Mapping[str, Any]) -> dict[str, Any]:
     return {**base, **more, **inner}
 
 
-def disk_filter(disks: Sequence[str]) -> dict[str, str]:
-    """Selects up to two disks by udev properties. Any match counts, and each property can be there only once."""
-    names = [path.rpartition("/")[2] for path in disks]
-    found: dict[str, str] = {}
-    for name in sorted(names, key=lambda name: _property(name) is None):
-        one = _property(name)
-        key, pattern = one if one and one[0] not in found else ("DEVLINKS", f"*/dev/disk/by-id/{name}*")
-        found[key] = pattern
-    return found
-
-
-def also_selected(disks: Sequence[str], others: Iterable[str]) -> list[str]:
-    """Those of the other disks that the filter selects too, because some of its patterns have an open end."""
-    patterns = disk_filter(disks)
-
-    def selected(path: str) -> bool:
-        key, value = _property(path.rpartition("/")[2]) or ("DEVLINKS", path)
-        known = {"DEVLINKS": path, key: value.rstrip("*")}
-        return any(fnmatchcase(known.get(name, ""), pattern) for name, pattern in patterns.items())
-
-    return [path for path in others if not _PARTITION.search(path) and selected(path)]
-
-
-def _property(link: str) -> tuple[str, str] | None:
-    for prefix, name, more in _PROPERTIES:
-        if link.startswith(prefix):
-            return name, link.partition("-")[2] + more
-    return None
-
-
-class _Management:
-    """Where the management address belongs. C(net): the address with its prefix. C(nic): udev properties of the NIC."""
-
-    def __init__(self, given: Mapping[str, Any]) -> None:
-        self.ip = address(given.get("pve_host_address"))
-        interfaces = [one for one in given.get("pve_network_interfaces") or () if isinstance(one, Mapping)]
-        self.by_name = {str(one.get("name")): one for one in interfaces}
-        nets = ((one, network(text)) for one in interfaces for text in terms.name_list(one.get("addresses")))
-        self.interface, self.net = next(((one, net) for one, net in nets if net and net.ip == self.ip), (None, None))
-        home = next((one for one in (given.get("pve_networks") or {}).values() if self._within(one)), {})
-        if self.net is None and home:
-            self.net = network(f"{self.ip}/{home['cidr'].partition('/')[2]}")
-        key = "gateway6" if self.ip and self.ip.version == 6 else "gateway"
-        self.gateway = (self.interface or {}).get(key) or home.get("gateway")
-        self.tagged = False
-        mac = given.get("pve_install_mac")
-        self.nic = _by_mac(mac) if mac else self._nic()
-
-    def _within(self, one: Mapping[str, Any]) -> bool:
-        net = network(one.get("cidr")) if isinstance(one, Mapping) else None
-        return bool(net and self.ip and self.ip in net)
-
-    def _nic(self) -> dict[str, str] | None:
-        """The first NIC below the interface with the address."""
-        one: Mapping[str, Any] | None = self.interface
-        for _depth in self.by_name:
-            if one is None or terms.type_of(one) == "eth":
-                break
-            self.tagged |= terms.type_of(one) == "vlan"
-            ports = [port for field in terms.PORT_FIELDS for port in terms.name_list(one.get(field))]
-            below = terms.parent_of(one) or next(iter(ports), None)
-            one = self.by_name.get(below, {"name": below}) if below else None
-        if one is None or terms.type_of(one) != "eth":
-            return None
-        match = one.get("match") or {}
-        if match.get("mac"):
-            return _by_mac(match["mac"])
-        return {"ID_PATH": f"pci-{match['pci']}".lower()} if match.get("pci") else _by_name(str(one["name"]))
-
-
-def _by_mac(mac: object) -> dict[str, str]:
-    return {"ID_NET_NAME_MAC": "*" + re.sub(r"\W", "", str(mac).lower())}
-
-
-def _by_name(name: str) -> dict[str, str]:
-    """It may be an alternative name of the NIC. Any property counts."""
-    found = {"INTERFACE": name}
-    if name.startswith("enx"):
-        found["ID_NET_NAME_MAC"] = name
-    elif name.startswith(("enp", "enP")):
-        found["ID_NET_NAME_PATH"] = name
-    return found
-
-
 def problems(given: Mapping[str, Any], product: Product = PVE, *, installing: bool = True) -> Iterator[Finding]:
     """What stands in the way of an answer file. Unless C(installing), the machine may have its system already."""
     if product is not PVE and given.get("pve_install_filesystem") == "btrfs":
         yield Finding("pve_install_filesystem", f"the installer of {product.title} has no btrfs")
-    yield from map(product.worded, _problems(given))
-    for finding in _installer_problems(given):
+    yield from map(product.worded, _problems(given, product))
+    for finding in (*_installer_problems(given), *first_network.problems(given, bridged=product is PVE)):
         yield replace(product.worded(finding), warning=not installing)
     if installing and re.search(r"[\r\n]", str(given.get("pve_install_root_password") or "")):
         yield Finding(
@@ -225,9 +150,9 @@ def problems(given: Mapping[str, Any], product: Product = PVE, *, installing: bo
 
 def _installer_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
     """What an installed system may have, but the installer does not take."""
-    management = _Management(given)
+    management = Management(given)
     name = (management.nic or {}).get("INTERFACE")
-    if name and not _KERNEL_NAME.fullmatch(name):
+    if name and not _bond(given) and not _KERNEL_NAME.fullmatch(name):
         problem = f"the installer would not find {name}, because it only knows names such as eno1"
         yield Finding("pve_network_interfaces", problem, f"Set pve_install_mac, or give {name} a match")
     for variable in ("pve_host_name", "pve_host_domain"):
@@ -238,6 +163,13 @@ def _installer_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
         yield Finding("pve_host_domain", f"the installer refuses a full name of more than {_LONGEST_NAME} characters")
     if management.gateway and address(management.gateway) is None:
         yield Finding("pve_networks", f"the installer needs an IP address as gateway, found '{management.gateway}'")
+    if (tag := _tag(given)) and management.interface and management.tags != [str(tag)]:
+        found = f"has the tag {' in '.join(management.tags)}" if management.tags else "is untagged"
+        problem = f"{tag}, but {management.ip} on {management.interface['name']} {found} in pve_network_interfaces"
+        yield Finding("pve_install_answer.network.vlan.vid", problem, "Correct one of them")
+    if not all(map(str.isascii, _keys(given))):
+        problem = "only the comment of a key may have other characters than ASCII"
+        yield Finding("pve_install_ssh_keys", problem, "Remove them from the options in front of the key")
 
 
 def _method_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
@@ -250,7 +182,7 @@ def _method_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
         yield Finding("pve_install_serial", problem, "Set pve_install_mac")
 
 
-def _problems(given: Mapping[str, Any]) -> Iterator[Finding]:
+def _problems(given: Mapping[str, Any], product: Product) -> Iterator[Finding]:
     if not given.get("pve_install_serial") and not given.get("pve_install_mac"):
         yield Finding("pve_install_serial", "required to recognize the machine", "Or set pve_install_mac")
     mac = given.get("pve_install_mac")
@@ -268,7 +200,8 @@ def _problems(given: Mapping[str, Any]) -> Iterator[Finding]:
     if str(given.get("pve_host_name")).isdecimal():
         yield Finding("pve_host_name", "the installer refuses a name that has only digits")
     disks = len(given.get("pve_install_disks") or ())
-    yield from option_problems(given.get("pve_install_answer") or {}, given.get("pve_install_filesystem"), disks)
+    options = given.get("pve_install_answer") or {}
+    yield from option_problems(options, given.get("pve_install_filesystem"), disks, product)
 
 
 def _disk_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
@@ -283,7 +216,7 @@ def _disk_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
     for index, disk in enumerate(disks):
         if not _BY_ID.fullmatch(str(disk)):
             yield Finding(f"pve_install_disks[{index}]", f"expected a path such as /dev/disk/by-id/…, found '{disk}'")
-        elif _PARTITION.search(disk):
+        elif PARTITION.search(disk):
             yield Finding(f"pve_install_disks[{index}]", f"expected a whole disk, found the partition '{disk}'")
     most = 1 if filesystem in ("ext4", "xfs") else 2
     if len(disks) > most:
@@ -291,28 +224,32 @@ def _disk_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
         yield Finding("pve_install_disks", f"{filesystem} takes at most {most}, found {len(disks)}", hint)
     elif len(set(disks)) < len(disks):
         yield Finding("pve_install_disks", "the same disk twice")
-    elif len(disks) > 1 and not any(_property(str(disk).rpartition("/")[2]) for disk in disks):
+    elif len(disks) > 1 and not any(own_property(str(disk).rpartition("/")[2]) for disk in disks):
         hint = "Use the name with wwn- for one of them"
         yield Finding("pve_install_disks", "the installer cannot find two disks by names of this kind", hint)
 
 
 def _network_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
-    management = _Management(given)
+    management = Management(given)
     dns = given.get("pve_install_dns")
     if dns and address(dns) is None:
         yield Finding("pve_install_dns", f"expected one IP address, found '{dns}'")
+    tag = given.get(DHCP_VLAN)
+    if tag not in (None, "") and not (str(tag).isdecimal() and int(tag) != 1 and int(tag) <= 4094):
+        yield Finding(DHCP_VLAN, f"expected a VLAN tag from 2 to 4094, or 0 for none, found '{tag}'")
     # without an address there is another finding
     if management.ip is None:
         return
     if management.net is None or management.gateway is None:
         hint = "Add the network with its gateway to pve_networks"
         yield Finding("pve_networks", f"no gateway for {management.ip}", hint)
-    if management.nic is None:
+    if management.nic is None and not _bond(given):
         problem = f"required, because pve_network_interfaces has no NIC for {management.ip}"
         yield Finding("pve_install_mac", problem, "It is the MAC address of the NIC for this address")
-    if management.tagged and "vlan" not in section(given.get("pve_install_answer"), "network"):
+    if management.tags and not _tag(given):
         problem = "the management address is in a tagged VLAN, but the installer gets no tag"
         hint = (
-            "Have the switch deliver it untagged until site.yml has run, or set pve_install_answer.network.vlan (9.3)"
+            f"With an image of Proxmox VE 9.3 or later, set pve_install_answer.network.vlan.vid to {management.tags[0]}."
+            " An older one needs an untagged network in any case: have the switch deliver it until site.yml has run"
         )
         yield Finding("pve_network_interfaces", problem, hint, warning=True)

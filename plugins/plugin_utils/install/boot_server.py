@@ -40,7 +40,7 @@ echo No installation is waiting for this machine.
 """
 # The parameters are those of Proxmox's own script, for its entry "Automated"
 _INSTALLER = """#!ipxe
-kernel {ticket}/vmlinuz ramdisk_size=16777216 rw quiet initrd=initrd.img splash=silent proxmox-start-auto-installer
+kernel {ticket}/vmlinuz ramdisk_size=16777216 rw quiet initrd=initrd.img splash=silent proxmox-start-auto-installer{vlan}
 initrd {ticket}/initrd.img
 boot
 """
@@ -68,7 +68,7 @@ class Handler(BaseHandler):
         self.do_GET()
 
     def _is_waiting(self, host: str, offer: Mapping[str, Any]) -> bool:
-        return bool(offer["ticket"]) and not self.server.machines.has_asked(host)
+        return bool(offer["ticket"]) and self.server.machines.is_waiting(host)
 
     def _script(self, query: Mapping[str, list[str]]) -> str:
         """One number is enough, because iPXE may see only one NIC. The answer server compares all."""
@@ -76,25 +76,34 @@ class Handler(BaseHandler):
         macs = {one.lower() for one in query.get("mac", ())}
         for host, offer in self.server.machines:
             if offer["mac"] in macs or (offer["distinctive"] and offer["serial"] in serials):
-                return _INSTALLER.format(ticket=offer["ticket"]) if self._is_waiting(host, offer) else _NOTHING
+                if not self._is_waiting(host, offer):
+                    self.server.machines.note(host, "it booted from the network, and was sent on to its next device")
+                    return _NOTHING
+                self.server.machines.note(host, "iPXE asked what to boot")
+                vlan = f" proxmox-vlan={offer['vlan']}" if offer.get("vlan") else ""
+                return _INSTALLER.format(ticket=offer["ticket"], vlan=vlan)
         self.server.machines.note_stranger(serials, macs)
         return _NOTHING
 
-    def _files(self, ticket: str) -> Path | None:
+    def _holder(self, ticket: str) -> tuple[str, Path] | None:
+        """The machine with this ticket, and its files."""
         for host, offer in self.server.machines:
             if self._is_waiting(host, offer) and hmac.compare_digest(ticket.encode(), offer["ticket"].encode()):
-                return files_of(self.server.machines.directory, offer["product"])
+                return host, files_of(self.server.machines.directory, offer["product"])
         return None
 
     def _send_installer(self, path: str) -> None:
         ticket, _slash, name = path.lstrip("/").partition("/")
-        files = self._files(ticket)
-        if files and name == "vmlinuz":
+        holder = self._holder(ticket)
+        if not holder or name not in ("vmlinuz", "initrd.img"):
+            return self._send(404)
+        (host, files), what = holder, "the kernel" if name == "vmlinuz" else "the image"
+        self.server.machines.note(host, f"it began to load {what}")
+        if name == "vmlinuz":
             self._send_file(files / name)
-        elif files and name == "initrd.img":
-            self._send_initrd(files / name, files / "proxmox.iso")
         else:
-            self._send(404)
+            self._send_initrd(files / name, files / "proxmox.iso")
+        return self.server.machines.note(host, f"it has loaded {what}")
 
     def _send_initrd(self, initrd: Path, image: Path) -> None:
         """With the image in a second archive. Proxmox's script leaves that to iPXE, but Debian 12's cannot do it with UEFI."""

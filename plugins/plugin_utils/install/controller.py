@@ -25,14 +25,17 @@ def problems(address: str | None, ports: Mapping[str, int | None]) -> Iterator[F
             yield expected("a port from 1 to 65535", port).finding.inside(variable)
 
 
+def in_url(address: str) -> str:
+    return f"[{address}]" if ":" in address else address
+
+
 def _of_ip_address(address: str) -> Iterator[Finding]:
+    """Whether the installer can connect to an IPv6 address depends on the image (abilities.py)."""
     try:
-        version = ipaddress.ip_address(address).version
+        # a link-local address needs a zone, which differs from machine to machine
+        is_usable = not (ipaddress.ip_address(address).version == 6 and re.search(r"(?i)%|^fe[89ab]", address))
     except ValueError:
-        meaning = "a host name or an IPv4 address, without a prefix, scheme or port"
+        is_usable = False
+    if not is_usable:
+        meaning = "a host name or an IP address, without a prefix, scheme or port"
         yield expected(meaning, address).finding.inside(ADDRESS)
-        return
-    if version == 6:
-        # proxmox-installer-common/src/http.rs since 9.0: rustls takes the brackets of such a URL for a name
-        problem = f"Proxmox's installer cannot connect to the IPv6 address {address}"
-        yield Finding(ADDRESS, problem, f"Set {ADDRESS} to a host name")

@@ -51,6 +51,7 @@ PBS = Product(
     {
         **{f"pve_host_{name}": f"pbs_server_{name}" for name in ("name", "domain", "address")},
         "pve_network_interfaces": "pbs_server_interfaces",
+        "pve_network_state": "pbs_server_network_state",
     },
 )
 PRODUCTS = {one.name: one for one in (PVE, PBS)}

@@ -28,25 +28,28 @@ from .images import Product
 from .options import VARIABLE, section
 from .server import toml
 
+# Of auto-installer-mode.toml
+Settings = Mapping[str, object]
 _ZSTD = b"\x28\xb5\x2f\xfd"
 # The first releases whose installer knows reboot-mode, which every answer has
 _OLDEST = {"pve": (8, 4), "pbs": (3, 4)}
-# No earlier release knows these options
-_OPTIONS_SINCE = {
-    ("global", "subscription-key"): {"pve": (9, 2), "pbs": (4, 2)},
-    ("network", "bond"): {"pve": (9, 3), "pbs": (4, 2)},
-    ("network", "vlan"): {"pve": (9, 3), "pbs": (4, 2)},
-}
+# Built with the installer, and among the packages that it may install
+_FIRST_BOOT_PACKAGE = re.compile(r"proxmox-first-boot_(\d+(?:\.\d+)+)")
 
 
 @dataclass(frozen=True)
 class Contents:
-    """C(files): those at the top. C(product) and C(release) are empty if the image does not tell."""
+    """C(files): those at the top. The others are empty if the image does not tell.
+
+    C(installer): its version. C(is_rebuilt): it is not the first image of its release.
+    """
 
     path: Path
     files: frozenset[str]
     product: str = ""
     release: tuple[int, ...] = ()
+    installer: tuple[int, ...] = ()
+    is_rebuilt: bool = False
 
     def is_older(self, release: tuple[int, ...]) -> bool:
         return bool(self.release) and self.release < release
@@ -62,8 +65,14 @@ def read(image: Path) -> Contents:
         _extract(image, "/.cd-info", copy)
         text = "" if copy.is_symlink() else copy.read_text(errors="replace")
     info = dict(re.findall(r"""(?m)^(\w+)=['"]?([\w.]*)""", text))
-    release = tuple(int(number) for number in re.findall(r"\d+", info.get("RELEASE", "")))
-    return Contents(image, files, info.get("PRODUCT", ""), release)
+    package = _FIRST_BOOT_PACKAGE.search(_xorriso("-indev", image, "-find", "/", "-name", "proxmox-first-boot_*.deb"))
+    installer = _numbers(package[1] if package else "")
+    is_rebuilt = _numbers(info.get("ISORELEASE", "")) > (1,)
+    return Contents(image, files, info.get("PRODUCT", ""), _numbers(info.get("RELEASE", "")), installer, is_rebuilt)
+
+
+def _numbers(text: str) -> tuple[int, ...]:
+    return tuple(int(number) for number in re.findall(r"\d+", text))
 
 
 def problems(image: Contents, product: Product, options: Mapping[str, object]) -> Iterator[Finding]:
@@ -74,16 +83,12 @@ def problems(image: Contents, product: Product, options: Mapping[str, object]) -
     release = f"{product.title} {dotted(image.release)}"
     if image.is_older(_OLDEST[product.name]):
         yield Finding(product.iso, f"expected {dotted(_OLDEST[product.name])} or later, found {release}")
-    for (part, option), since in _OPTIONS_SINCE.items():
-        if option in section(options, part) and image.is_older(since[product.name]):
-            problem = f"the installer of {release} does not know it"
-            yield Finding(f"{VARIABLE}.{part}.{option}", problem, "Remove it, or use a newer image")
     if section(options, "first-boot").get("source") == "from-iso" and "proxmox-first-boot" not in image.files:
         hint = "Use from-url, or add one with proxmox-auto-install-assistant prepare-iso --on-first-boot"
         yield Finding(f"{VARIABLE}.first-boot.source", f"{image.path} has no program for the first boot", hint)
 
 
-def prepare(image: Path, settings: Mapping[str, str], target: Path, stamp: Path) -> None:
+def prepare(image: Path, settings: Settings, target: Path, stamp: Path) -> None:
     """Copy the image, and add where its installer gets the answer. C(stamp) tells the next call that this is done."""
     digest = _digest(image, settings)
     if _is_done(target, stamp, digest):
@@ -95,7 +100,7 @@ def prepare(image: Path, settings: Mapping[str, str], target: Path, stamp: Path)
     write(stamp, digest, 0o600)
 
 
-def split(image: Path, settings: Mapping[str, str], directory: Path) -> None:
+def split(image: Path, settings: Settings, directory: Path) -> None:
     """Write the files for iPXE: vmlinuz, initrd.img, and proxmox.iso with the settings and without those two."""
     digest = _digest(image, settings)
     target, stamp, initrd = directory / "proxmox.iso", directory / "image", directory / "initrd.img"
@@ -113,7 +118,7 @@ def split(image: Path, settings: Mapping[str, str], directory: Path) -> None:
     write(stamp, digest, 0o600)
 
 
-def _digest(image: Path, settings: Mapping[str, str]) -> str:
+def _digest(image: Path, settings: Settings) -> str:
     found = image.stat()
     source = json.dumps([settings, str(image), found.st_size, found.st_mtime_ns])
     return hashlib.sha256(source.encode()).hexdigest()
@@ -123,12 +128,12 @@ def _is_done(target: Path, stamp: Path, digest: str) -> bool:
     return target.exists() and stamp.exists() and stamp.read_text() == digest
 
 
-def _add_settings(image: Path, settings: Mapping[str, str], directory: Path, *commands: str | Path) -> None:
+def _add_settings(image: Path, settings: Settings, directory: Path, *commands: str | Path) -> None:
     # the boot loader finds the image by this date
     report = _xorriso("-indev", image, "-report_system_area", "cmd").splitlines()
     date = next(line.split()[-1].strip("'") for line in report if line.startswith("-volume_date uuid"))
     file = directory / "auto-installer-mode.toml"
-    write(file, 'mode = "http"\n' + toml({"http": settings}), 0o600)
+    write(file, toml(settings), 0o600)
     _xorriso("-boot_image", "any", "keep", "-volume_date", "uuid", date, *commands, "-map", file, f"/{file.name}")
     file.unlink()
 

@@ -17,6 +17,7 @@ from dataclasses import dataclass
 
 from ...module_utils.core import identifiers
 from ...module_utils.core.findings import Finding, did_you_mean, listed
+from .images import Product
 
 VARIABLE = "pve_install_answer"
 # ISO 3166-1
@@ -112,7 +113,15 @@ _GLOBAL = {
     "country": Text("|".join(_COUNTRIES.split()), "a lowercase country code such as de, gb or us"),
     "keyboard": _choice(_KEYBOARDS),
     "mailto": Text(rf"(?!mail@example\.invalid$)[\w.!#$%&'*+/=?^`{{|}}~-]+@{identifiers.GUEST}", "an email address"),
-    "subscription-key": Text(identifiers.SUBSCRIPTION.pattern, identifiers.SUBSCRIPTION_MEANING, secret=True),
+}
+# proxmox-first-boot-subscription takes no key for arm64, and hands any other to the program of the product that it names
+_SUBSCRIPTION = {
+    "pve": Text("pve[1248][cbsp]-[0-9a-f]{10}", f"{identifiers.SUBSCRIPTION_MEANING}, not for arm64", secret=True),
+    "pbs": Text("pbs[cbsp]-[0-9a-f]{10}", f"{identifiers.SERVER_SUBSCRIPTION_MEANING}, not for arm64", secret=True),
+}
+_FILTER: dict[str, Text | Section] = {
+    "filter": Section({}, properties=Text(r"(?:[^\[*]|\*(?!\*)|\[[^\]]+\])+", "a pattern such as ACME*")),
+    "filter-match": _choice("any all"),
 }
 _ZFS: dict[str, Text | Number] = {
     "raid": _choice(" ".join(_FEWEST_DISKS), capitals=True),
@@ -129,8 +138,7 @@ _BTRFS: dict[str, Text | Number] = {
     "hdsize": _DISK_SIZE,
 }
 _DISK_SETUP: dict[str, Text | Section] = {
-    "filter": Section({}, properties=Text(r"(?:[^\[*]|\*(?!\*)|\[[^\]]+\])+", "a pattern such as ACME*")),
-    "filter-match": _choice("any all"),
+    **_FILTER,
     "zfs": Section(_ZFS),
     "lvm": Section({"hdsize": _DISK_SIZE, **dict.fromkeys(("swapsize", "maxroot", "maxvz", "minfree"), _SIZE)}),
     "btrfs": Section(_BTRFS),
@@ -142,21 +150,25 @@ _FIRST_BOOT = {
     "cert-fingerprint": Text(r"(?:[0-9a-fA-F]{2}:?){32}", "a SHA-256 fingerprint"),
 }
 _MAC = Text(r"(?:[0-9a-fA-F]{2}:){5}[0-9a-fA-F]{2}", "a MAC address such as 52:54:00:12:34:56")
-_BOND: dict[str, Text | Texts] = {
+_BOND: dict[str, Text | Texts | Section] = {
+    **_FILTER,
     "members": Texts(_MAC),
     "mode": _choice("balance-rr active-backup balance-xor broadcast 802.3ad balance-tlb balance-alb"),
     "hash-policy": _choice("layer2 layer2+3 layer3+4"),
     "primary-interface": _MAC,
 }
 _NETWORK = {"bond": Section(_BOND), "vlan": Section({"vid": Number("a VLAN tag from 2 to 4094", 2, 4094, whole=True)})}
-_ANSWER = Section(
-    {
-        "global": Section(_GLOBAL),
-        "network": Section(_NETWORK),
-        "disk-setup": Section(_DISK_SETUP),
-        "first-boot": Section(_FIRST_BOOT),
-    }
-)
+
+
+def _answer(product: Product) -> Section:
+    return Section(
+        {
+            "global": Section({**_GLOBAL, "subscription-key": _SUBSCRIPTION[product.name]}),
+            "network": Section(_NETWORK),
+            "disk-setup": Section(_DISK_SETUP),
+            "first-boot": Section(_FIRST_BOOT),
+        }
+    )
 
 
 def section(given: object, name: str) -> Mapping[str, object]:
@@ -165,9 +177,11 @@ def section(given: object, name: str) -> Mapping[str, object]:
     return found if isinstance(found, Mapping) else {}
 
 
-def option_problems(given: Mapping[str, object], filesystem: str | None, disks: int) -> Iterator[Finding]:
+def option_problems(
+    given: Mapping[str, object], filesystem: str | None, disks: int, product: Product
+) -> Iterator[Finding]:
     """C(disks): the length of C(pve_install_disks)."""
-    yield from _ANSWER.problems(VARIABLE, given)
+    yield from _answer(product).problems(VARIABLE, given)
     if filesystem:
         yield from _disk_problems(section(given, "disk-setup"), filesystem, disks)
     yield from _network_problems(section(given, "network"))
@@ -180,18 +194,24 @@ def option_problems(given: Mapping[str, object], filesystem: str | None, disks: 
 
 
 def _network_problems(network: Mapping[str, object]) -> Iterator[Finding]:
-    for name, option in (("vlan", "vid"), ("bond", "members"), ("bond", "mode")):
+    for name, option in (("vlan", "vid"), ("bond", "mode")):
         if isinstance(network.get(name), Mapping) and option not in section(network, name):
             yield Finding(f"{VARIABLE}.network.{name}.{option}", "required")
     path, bond = f"{VARIABLE}.network.bond", section(network, "bond")
     given = bond.get("members")
+    has_filter = bool(bond.get("filter"))
+    if isinstance(network.get("bond"), Mapping) and has_filter == ("members" in bond):
+        problem = "not possible together with a filter" if has_filter else "required, unless a filter selects them"
+        yield Finding(f"{path}.members", problem)
+    elif "filter-match" in bond and not has_filter:
+        yield Finding(f"{path}.filter-match", "only valid with a filter")
     members = [str(one).lower() for one in given] if isinstance(given, list) else []
     if isinstance(given, list) and not 2 <= len(members) == len(set(members)):
         yield Finding(f"{path}.members", "expected at least two MAC addresses, each once")
     if primary := bond.get("primary-interface"):
         if bond.get("mode") != "active-backup":
             yield Finding(f"{path}.primary-interface", "only valid with the mode active-backup")
-        elif str(primary).lower() not in members:
+        elif not has_filter and str(primary).lower() not in members:
             yield Finding(f"{path}.primary-interface", f"{primary} is not among the members")
 
 

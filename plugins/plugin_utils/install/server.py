@@ -12,6 +12,9 @@ A program of its own, which needs only Python's standard library. Its directory 
     HOST.json     a machine to install: serial, mac, answer, and the secret for its report. See boot_server.py for its ticket.
     HOST.asked    the machine has its answer, and gets no other
     HOST.report   the SSH host key of the installed system
+    HOST.failed   why its installation cannot succeed
+    HOST.seen     what it did last
+    IMAGE.read    touched when a BMC reads that image
     strangers     machines that asked in vain
     lock          held while machines are added, or the server is about to end
     running       held by the server
@@ -41,12 +44,19 @@ from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
+from .installer_request import obstacles, printable
+
 LONGEST_REQUEST = 1 << 22
 _KEY = re.compile(r"ssh-ed25519 [\w+/=]+")
+_NO_KEY = (
+    "the installer has finished, but could not read the SSH host key of the new system, so no login can be verified."
+    " An installer before 9.2.10 cannot if more than one disk has btrfs. To keep the system, start it, and add the key that"
+    " its console shows to pve_install_known_hosts."
+)
 _RANGE = re.compile(r"bytes=(\d+)-(\d*)")
 
 
-def toml(answer: Mapping[str, Mapping[str, Any]]) -> str:
+def toml(answer: Mapping[str, Any]) -> str:
     """JSON's strings, numbers and lists are TOML's as well."""
 
     def text(value: Any) -> str:
@@ -54,11 +64,10 @@ def toml(answer: Mapping[str, Mapping[str, Any]]) -> str:
             return "{" + ", ".join(f"{key} = {text(one)}" for key, one in value.items()) + "}"
         return json.dumps(value, ensure_ascii=False).replace("\x7f", r"\u007f")
 
-    lines = (
-        line
-        for section, values in answer.items()
-        for line in (f"[{section}]", *(f"{key} = {text(value)}" for key, value in values.items()), "")
-    )
+    lines = [f"{key} = {text(value)}" for key, value in answer.items() if not isinstance(value, Mapping)]
+    for section, values in answer.items():
+        if isinstance(values, Mapping):
+            lines += [f"[{section}]", *(f"{key} = {text(value)}" for key, value in values.items()), ""]
     return "\n".join(lines)
 
 
@@ -103,7 +112,7 @@ class Machines:
                 yield path.stem, json.loads(path.read_text())
 
     def answer(self, machine: Mapping[str, Any], over_network: bool = False) -> tuple[str, dict[str, Any]] | None:
-        """Name and file of the machine that describes itself like this, the first time it asks."""
+        """Name and file of the machine that describes itself like this, the first time it asks, and if it can succeed."""
         serials = {str(part["serial"]) for part in (machine.get("dmi") or {}).values() if part.get("serial")}
         macs = {str(one.get("mac")).lower() for one in machine.get("network_interfaces") or ()}
         own = {part.get("serial") for name, part in (machine.get("dmi") or {}).items() if name != "chassis"}
@@ -117,30 +126,53 @@ class Machines:
                 if wanted.get("method", "media") != "media" and not wanted["mac"] and wanted["serial"] not in own:
                     continue
                 marks = [mark in found for mark, found in ((wanted["serial"], serials), (wanted["mac"], macs)) if mark]
-                if marks and all(marks) and not self.has_asked(name):
+                if marks and all(marks) and self.is_waiting(name):
+                    if causes := list(obstacles(machine, wanted)):
+                        self.fail(name, f"{'. '.join(causes)}. The installer got no answer, and has erased nothing.")
+                    self.note(name, "it asked for its answer file")
                     self._file(name, "asked").touch()
-                    return name, wanted
+                    return None if causes else (name, wanted)
+                if marks and all(marks):
+                    self.note(name, "it booted the installer again, and got no second answer file")
+                elif any(marks) and (wanted.get("distinctive") or wanted["mac"] in macs) and self.is_waiting(name):
+                    self.note(name, "a machine with either its pve_install_serial or its pve_install_mac got no answer")
         self.note_stranger(serials, macs)
         return None
 
-    def has_asked(self, name: str) -> bool:
-        return self._file(name, "asked").exists()
+    def is_waiting(self, name: str) -> bool:
+        return not (self._file(name, "asked").exists() or self.failure(name))
+
+    def note(self, name: str, event: str) -> None:
+        self._write(name, "seen", event)
+
+    def fail(self, name: str, cause: str) -> None:
+        self._write(name, "failed", cause)
+
+    def failure(self, name: str) -> str | None:
+        with contextlib.suppress(FileNotFoundError):
+            return self._file(name, "failed").read_text()
+        return None
 
     def note_stranger(self, serials: set[str], macs: set[str]) -> None:
-        """The run shows this line, and anybody in the network may have sent the numbers."""
         line = f"serial number {' or '.join(sorted(serials)) or 'unknown'}, MAC {', '.join(sorted(macs))}"
         with self._file("strangers").open("a") as file:
-            print(re.sub(r"[^\w ,.:/+-]", "?", line, flags=re.ASCII)[:500], file=file)
+            print(printable(line), file=file)
 
     def report(self, secret: str, report: Mapping[str, Any]) -> bool:
-        key = _KEY.match(str((report.get("ssh-public-host-keys") or {}).get("ed25519")))
+        """Return whether a machine has this secret."""
+        keys = report.get("ssh-public-host-keys")
+        key = _KEY.match(str(keys.get("ed25519"))) if isinstance(keys, Mapping) else None
         for name, wanted in self:
-            if key and hmac.compare_digest(wanted["secret"], secret):
-                partial = self._file(name, "partial")
-                partial.write_text(key[0])
-                partial.rename(self._file(name, "report"))
+            if hmac.compare_digest(wanted["secret"].encode(), secret.encode()):
+                self._write(name, *(("report", key[0]) if key else ("failed", _NO_KEY)))
                 return True
         return False
+
+    def _write(self, name: str, kind: str, text: str) -> None:
+        """The run and both servers use these files at the same time."""
+        partial = self._file(name, "partial", str(threading.get_native_id()))
+        partial.write_text(text)
+        partial.rename(self._file(name, kind))
 
     def _file(self, *name: str) -> Path:
         return self.directory / ".".join(name)
@@ -229,7 +261,7 @@ class Handler(BaseHandler):
         secret = network_secret(self.server.secret) if over_network else self.server.secret
         if not (path := self._path(secret)) or length > LONGEST_REQUEST:
             return self._send(404)
-        content = json.loads(self.rfile.read(length))
+        content = _as_object(self.rfile.read(length))
         if path == ["answer"]:
             found = self.server.machines.answer(content, over_network)
             if found is None:
@@ -244,7 +276,10 @@ class Handler(BaseHandler):
         return self._send(200 if known else 404)
 
     def do_GET(self) -> None:
-        self._send_file(self.server.images.get("/".join(self._path(self.server.secret))))
+        image = self.server.images.get("/".join(self._path(self.server.secret)))
+        if image:
+            image.with_name(f"{image.name}.read").touch()
+        self._send_file(image)
 
     do_HEAD = do_GET
 
@@ -253,6 +288,14 @@ class Handler(BaseHandler):
         _empty, secret, *path = f"{self.path}/".encode("latin-1").split(b"/")
         known = hmac.compare_digest(secret, expected.encode())
         return [part.decode("latin-1") for part in path if part] if known else []
+
+
+def _as_object(body: bytes) -> dict[str, Any]:
+    try:
+        content = json.loads(body)
+    except ValueError:
+        return {}
+    return content if isinstance(content, dict) else {}
 
 
 def main() -> None:

@@ -13,6 +13,8 @@ from ...module_utils.core import installed
 from ...module_utils.core.effects import Change
 from ...module_utils.core.errors import InputError
 from ..install import answer, images, methods
+from ..install.options import section
+from ..install.server import Machines
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
@@ -175,6 +177,22 @@ def check(host: Host) -> Work:
         yield Note(f"Would install {host.name} on {_describe_disks(host)}")
 
 
+def _has_first_boot(host: Host) -> bool:
+    """Such a program may create users, and give them keys."""
+    return bool(section(host.values["pve_install_answer"], "first-boot"))
+
+
+@PHASE.step(reads=True)
+def user(host: Host) -> Work:
+    """Ansible only leaves out sudo if it knows that it logs in as root. It does not read the configuration of ssh."""
+    name = host.result(_FOUND).get("user", "root")
+    if name != "root" and not (name and _has_first_boot(host)):
+        yield Problem(
+            f"{host.name}: ansible_user: expected root, found {name or 'nothing'}. The installed system has no other user,"
+            " and no sudo. Set ansible_user: root, or run install.yml and the first site.yml with -e ansible_user=root."
+        )
+
+
 def _describe_disks(host: Host) -> str:
     return " and ".join(host.values.get("pve_install_disks", ())) or "selected disks"
 
@@ -244,35 +262,27 @@ def boot(host: Host) -> Work:
 
 
 @PHASE.step("install_wait", reads=True)
-def attended(host: Host) -> Work:
-    """One wait for all that are started by hand, in any order. The next steps fail those that are still missing."""
+def wait(host: Host) -> Work:
+    """One wait for all machines, however few forks there are. The next step fails those that have not reported."""
     offered = [one for one in map(host.run.host, host.run.play) if "url" in one.answer("install.offer")]
-    if awaited := [one for one in offered if _by_hand(one)]:
-        timeout = max(one.values["pve_install_timeout"] for one in awaited)
-        directory = str(_path(awaited[0], "directory"))
-        yield Call({"hosts": [one.name for one in awaited], "directory": directory, "timeout": timeout})
+    for directory in dict.fromkeys(_path(one, "directory") for one in offered):
+        own = [one for one in offered if _path(one, "directory") == directory]
+        limits = {"boot_timeout": "pve_install_boot_timeout", "timeout": "pve_install_timeout"}
+        yield Call(
+            {
+                "directory": str(directory),
+                "hosts": [one.name for one in own if _by_hand(one)],
+                "timeout": max((one.values["pve_install_timeout"] for one in own if _by_hand(one)), default=0),
+                "booted": [{"host": one.name, **one.values.pick(**limits)} for one in own if not _by_hand(one)],
+            }
+        )
 
 
-@PHASE.step("ansible.builtin.wait_for", reads=True)
-def asked(host: Host) -> Work:
-    seconds = host.values["pve_install_timeout" if _by_hand(host) else "pve_install_boot_timeout"]
-    url = host.answer("install.offer")["url"]
-    message = (
-        f"{host.name}: the installer has not asked for its answer file within {seconds} s. The console shows whether the"
-        f" machine has booted the image, got an address by DHCP, and reaches {url}. Machines with other"
-        f" serial numbers or MAC addresses are in {_path(host, 'directory')}/strangers. {_how_to_repeat(host)}"
-    )
-    yield Call({"path": str(_file(host, "asked")), "timeout": 1 if _by_hand(host) else seconds, "msg": message})
-
-
-@PHASE.step("ansible.builtin.wait_for", reads=True)
+@PHASE.step(reads=True)
 def ended(host: Host) -> Work:
-    seconds = host.values["pve_install_timeout"]
-    message = (
-        f"{host.name}: the installation has not ended within {seconds} s. The console shows where it stopped."
-        f" {_how_to_repeat(host)}"
-    )
-    yield Call({"path": str(_file(host, "report")), "timeout": 1 if _by_hand(host) else seconds, "msg": message})
+    if not reported(host):
+        cause = Machines(_path(host, "directory")).failure(host.name) or "the installer has not reported."
+        yield Problem(f"{host.name}: {cause} {_how_to_repeat(host)}")
 
 
 @PHASE.step("install_answer")
@@ -314,9 +324,14 @@ def start(host: Host) -> Work:
     yield Call(options, [Change("start", "the installed system")])
 
 
-@PHASE.step("ansible.builtin.wait_for_connection", reads=True)
+@PHASE.step("host_connection", reads=True)
 def started(host: Host) -> Work:
-    yield Call(host.values.pick(timeout="pve_install_boot_timeout"))
+    hint = (
+        "The installer has only set up root, with the keys of pve_install_ssh_keys: check ansible_user and the private key."
+        " Its host key is in pve_install_known_hosts, which ssh has to read. The console shows whether the system has started."
+    )
+    options = {"wait_for": "up", "hint": hint, "fail_if_denied": not _has_first_boot(host)}
+    yield Call({**options, **host.values.pick(timeout="pve_install_boot_timeout")})
 
 
 @PHASE.step("install_answer", checkable=False)

@@ -59,6 +59,12 @@ argument_specs:
       pve_install_dns:
         type: str
         description: IP address of the DNS server. Defaults to the gateway.
+      pve_install_dhcp_vlan:
+        type: int
+        version_added: 0.8.0
+        description: >-
+          VLAN tag with which the installer gets its address by DHCP and reaches the controller, or V(0) for none. Defaults to
+          C(network.vlan.vid) of C(pve_install_answer). Needs the installer of Proxmox VE 9.3 or later.
       pve_install_root_password:
         type: str
         no_log: true
@@ -100,7 +106,7 @@ argument_specs:
           inventory.
       pve_install_address:
         type: str
-        description: Host name or IPv4 address at which the machines and their BMCs reach the controller. Detected by default.
+        description: Host name or IP address at which the machines and their BMCs reach the controller. Detected by default.
       pve_install_port:
         type: int
         default: 8443

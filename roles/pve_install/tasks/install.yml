@@ -9,6 +9,9 @@
 - name: Check that the machine is off and that there is an image
   baremetal.proxmox.step: {name: install.check}
 
+- name: Check that Ansible can log in to the installed system
+  baremetal.proxmox.step: {name: install.user}
+
 - name: Require the consent to erase the machine
   baremetal.proxmox.step: {name: install.consent}
 
@@ -28,17 +31,12 @@
           baremetal.proxmox.step: {name: install.boot}
           delegate_to: localhost
 
-        - name: Wait for the machines that are started by hand
-          baremetal.proxmox.step: {name: install.attended}
+        - name: Wait for the installers
+          baremetal.proxmox.step: {name: install.wait}
           run_once: true
 
-        - name: Wait for the installer
-          baremetal.proxmox.step: {name: install.asked}
-          delegate_to: localhost
-
-        - name: Wait for the end of the installation
+        - name: Check that the installation has ended
           baremetal.proxmox.step: {name: install.ended}
-          delegate_to: localhost
   always:
     - name: Withdraw the answer file
       baremetal.proxmox.step: {name: install.withdrawal}

@@ -17,8 +17,8 @@ from ...core.errors import CliError, ConnectionLost, ProxmoxError, TaskError
 from ...core.history import recording
 from ...core.reader import require_reader
 from ...core.wait import Deadline
-from ...node.hardware.disks import current_name
 from ...node import commands
+from ...node.hardware.disks import current_name
 from ..connection import Ceph, CephError
 from ..health import CephWait
 from ..osd_map import Osd, OsdMap

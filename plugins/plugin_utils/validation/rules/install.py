@@ -13,6 +13,7 @@ from ....module_utils.core.findings import Finding
 from ....module_utils.security.keys import login_problem, public_key
 from ...install import answer as install_answer
 from ...install import controller, methods
+from ...install.disk_filter import also_selected
 from ...install.images import PBS, PVE
 from ..inventory import Host, Inventory
 
@@ -68,7 +69,7 @@ def data_disks(inventory: Inventory) -> Iterator[Finding]:
     for host in _installed(inventory):
         disks = [disk for disk in host.get("pve_install_disks", ()) if disk]
         for variable in ("pve_ceph_osds", "pve_storage_local", "pbs_server_disks"):
-            for disk in install_answer.also_selected(disks, _paths(host.get(variable))):
+            for disk in also_selected(disks, _paths(host.get(variable))):
                 hint = "If it is another disk, use the names with wwn- or nvme-eui. for the system"
                 yield host.place("pve_install_disks").finding(f"the installer would erase {disk} of {variable}", hint)
 

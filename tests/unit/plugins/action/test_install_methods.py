@@ -4,12 +4,14 @@
 
 """Network boots and sticks, with the real servers."""
 
+import contextlib
 import gzip
 import http.client
 import json
 import re
 import socket
 import subprocess
+import time
 from types import SimpleNamespace
 
 import ports
@@ -17,7 +19,7 @@ import pytest
 from ansible.errors import AnsibleActionFail
 from ansible_collections.baremetal.proxmox.plugins.action import install_answer, install_wait
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install import boot_server, server
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install import boot_server, progress, server
 from pve_rehearsal.rack.metal import installer
 
 MAC, OTHER = "52:54:00:00:00:0a", "52:54:00:00:00:0b"
@@ -178,6 +180,164 @@ class TestServers:
         controller.use_image("right", {".cd-info": b"PRODUCT='pve'\nRELEASE='9.10'", "proxmox-first-boot": b"#!"})
         assert "dhcp" in controller.offer(check_mode=True, answer=options)
         assert not controller.directory.exists()
+
+
+def info(product, release, build=1, version=None):
+    files = {".cd-info": f"PRODUCT='{product}'\nRELEASE='{release}'\nISORELEASE='{build}'".encode()}
+    return files | ({f"proxmox/packages/proxmox-first-boot_{version}_amd64.deb": b""} if version else {})
+
+
+def wait(controller, said, boot_timeout=60, timeout=60, hosts=("pve1",)):
+    booted = [{"host": host, "boot_timeout": boot_timeout, "timeout": timeout} for host in hosts]
+    run(install_wait, {"hosts": [], "booted": booted, "directory": str(controller.directory)}, display=said)
+    return server.Machines(controller.directory).failure("pve1")
+
+
+VLAN = {"answer": {"network": {"vlan": {"vid": 20}}}}
+BOND = {"answer": {"network": {"bond": {"members": [MAC, OTHER], "mode": "active-backup"}}}}
+BTRFS = {"filesystem": "btrfs", "disks": ["/dev/disk/by-id/ata-A", "/dev/disk/by-id/ata-B"]}
+BTRFS_BY_FILTER = {
+    **BTRFS,
+    "disks": [],
+    "answer": {"disk-setup": {"filter": {"ID_MODEL": "A*"}, "btrfs": {"raid": "RAID10"}}},
+}
+
+
+@pytest.mark.system
+class TestInstallersThatCannotSucceed:
+    @pytest.mark.parametrize(
+        ("image", "variables", "refusal"),
+        [
+            (("pve", "9.2"), BTRFS, "pve_install_filesystem: with btrfs on several disks"),
+            (("pve", "9.2"), BTRFS_BY_FILTER, "pve_install_filesystem: with btrfs on several disks"),
+            (("pve", "9.3", 1, "9.2.9"), BTRFS, "the installer 9.2.9 of Proxmox VE 9.3 cannot report"),
+            (("pve", "9.2"), {"filesystem": "btrfs"}, None),
+            (("pve", "9.3"), BTRFS, None),
+            (("pve", "9.2"), {"dhcp_vlan": 7}, "pve_install_dhcp_vlan: the installer of Proxmox VE 9.2 needs"),
+            (("pbs", "4.2"), BOND, "network.bond: the installer of"),
+            (("pbs", "4.2"), VLAN, "network.vlan: the installer of"),
+            (("pbs", "4.2"), {"answer": {"global": {"subscription-key": "pbsc-0123456789"}}}, "does not know it"),
+            (("pbs", "4.2", 2, "9.2.5"), {"answer": {"global": {"subscription-key": "pbsc-0123456789"}}}, None),
+            (("pbs", "4.2", 2, "9.2.5"), VLAN, "network.vlan: the installer 9.2.5 of"),
+            (("pbs", "4.2", 2, "9.2.13"), VLAN, None),
+            (("pbs", "4.2", 2), VLAN, None),
+            (("pbs", "3.4", 2), VLAN, "network.vlan: the installer of"),
+        ],
+    )
+    def test_before_the_machine_boots(self, controller, image, variables, refusal):
+        controller.use_image("other", info(*image))
+        controller.options["product"] = image[0]
+        with pytest.raises(AnsibleActionFail, match=refusal) if refusal else contextlib.nullcontext():
+            controller.offer(check_mode=True, **variables)
+
+    def test_an_ipv6_address_needs_a_new_installer(self, controller):
+        controller.options["address"] = "2001:db8::7"
+        controller.use_image("old", info("pve", "9.2"))
+        with pytest.raises(AnsibleActionFail, match="cannot connect to the IPv6 address"):
+            controller.offer(check_mode=True)
+        controller.use_image("new", info("pve", "9.3"))
+        found = controller.offer(check_mode=True)
+        assert found["url"] == f"https://[2001:db8::7]:{controller.options['port']}"
+        assert "http://[2001:db8::7]:" in found["dhcp"]
+
+    @pytest.mark.parametrize(
+        ("variables", "machine", "cause"),
+        [
+            (VLAN, installer.description("X7", MAC), "network.vlan: this installer does not know it"),
+            (BOND, installer.description("X7", MAC, OTHER), "network.bond: this installer does not know it"),
+            (BOND, installer.description("X7", MAC) | {"$schema": {"version": "1.1"}}, f"the machine has no {OTHER}"),
+            ({"mac": "", "serial": "X7"}, installer.description("X7", MAC), f"no NIC eno2 .* NICs are eno1 {MAC}"),
+        ],
+    )
+    def test_by_its_request(self, controller, monkeypatch, variables, machine, cause):
+        if "serial" in variables:
+            bridge = {"name": "vmbr0", "bridge_ports": ["eno2"], "addresses": ["192.0.2.11/24"], "gateway": "192.0.2.1"}
+            monkeypatch.setitem(VARIABLES, "pve_network_interfaces", [bridge])
+            monkeypatch.setitem(VARIABLES, "pve_host_address", "192.0.2.11")
+            controller.options["address"] = "127.0.0.1"
+        controller.offer(**variables)
+        assert ask(controller.network_image, machine) == 404
+        assert re.search(cause, wait(controller, print))
+
+    @pytest.mark.parametrize("keys", [{"ed25519": "unknown"}, {}, None, "unknown"])
+    def test_by_a_report_without_a_key(self, controller, keys):
+        controller.offer()
+        controller.offer("pve2", mac=OTHER)
+        assert installer.report(
+            installer.fetch_answer(controller.network_image, installer.description("X7", MAC)), keys
+        )
+        said, began = [], time.monotonic()
+
+        def display(line):
+            said.append(line)
+            (controller.directory / "pve2.report").touch()
+
+        assert "could not read the SSH host key" in wait(controller, display, hosts=["pve1", "pve2"])
+        assert said[0].startswith("pve1 has failed: the installer has finished, but")
+        assert time.monotonic() - began < 30
+        controller.offer()
+        assert server.Machines(controller.directory).failure("pve1") is None
+
+    @pytest.mark.parametrize(("release", "is_named"), [("9.2", True), ("9.3", False)])
+    def test_one_that_never_asks(self, controller, release, is_named):
+        controller.use_image("other", info("pve", release))
+        url = controller.offer()["url"]
+        cause = wait(controller, print, boot_timeout=0)
+        assert cause.startswith("the installer has not asked for its answer file within 0 s. Nothing was seen of it.")
+        assert (url in cause, "InfiniBand" in cause) == (True, is_named)
+        assert ask(controller.network_image, installer.description("X7", MAC)) == 404
+
+    def test_the_wait_says_what_it_has_last_seen(self, controller, monkeypatch):
+        monkeypatch.setattr(progress, "REMINDER_SECONDS", 0)
+        controller.offer()
+        said, answers, machine = [], [], installer.description("X7", MAC)
+        events = [
+            lambda: controller.files(f"mac={MAC}"),
+            lambda: controller.get(controller.files(f"mac={MAC}")[1]),
+            lambda: answers.append(installer.fetch_answer(controller.network_image, machine)),
+            lambda: None,
+            lambda: installer.report(answers[0]),
+        ]
+
+        def display(line):
+            said.append(re.sub(r"\d+ s ago", "just", line))
+            events.pop(0)()
+
+        assert wait(controller, display, 1200, 3600) is None
+        request = "pve1: waiting up to 20 min more for the installer's request for its answer file."
+        assert said == [
+            f"{request} Nothing was seen of it.",
+            f"{request} Last seen just: iPXE asked what to boot.",
+            f"{request} Last seen just: it has loaded the image.",
+            "pve1 has its answer file, and is being installed.",
+            "pve1: waiting up to 60 min more for the installer's report. Last seen just: it asked for its answer file.",
+        ]
+
+    def test_a_bmc_that_reads_the_image_is_seen(self, controller):
+        controller.offer(method="media")
+        installer.request((controller.directory / "url").read_text(), Range="bytes=0-9")
+        assert "a BMC last read the image" in wait(controller, print, boot_timeout=0)
+
+
+@pytest.mark.system
+class TestTaggedNetwork:
+    @pytest.mark.parametrize(("more", "tag"), [({}, 20), ({"dhcp_vlan": 7}, 7), ({"dhcp_vlan": 0}, None)])
+    def test_the_installer_gets_the_tag(self, controller, more, tag):
+        controller.use_image("new", info("pve", "9.3"))
+        controller.offer(**VLAN, **more)
+        script = controller.get(f"machine?mac={MAC}").decode()
+        assert re.findall(r"(?m)^kernel .* proxmox-vlan=(\d+)$", script) == ([str(tag)] if tag else [])
+        assert "vlan_id" not in installer.settings(controller.network_image)
+        controller.offer(method="media", **VLAN, **more)
+        assert installer.settings(controller.directory / "proxmox.iso").get("vlan_id") == tag
+        machine = installer.description("X7", MAC, schema="1.1")
+        assert installer.fetch_answer(controller.directory / "proxmox.iso", machine)["network"]["vlan"] == {"vid": 20}
+
+    def test_another_tag_does_not_replace_the_image_in_use(self, controller):
+        controller.offer(method="media", **VLAN)
+        controller.offer("pve3", mac="52:54:00:00:00:0c")
+        with pytest.raises(AnsibleActionFail, match="pve2: pve_install_dhcp_vlan: pve1 is being installed from"):
+            controller.offer("pve2", method="stick", mac=OTHER)
 
 
 def test_the_wait_says_which_machines_are_missing(tmp_path):

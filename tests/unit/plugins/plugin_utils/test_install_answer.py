@@ -6,14 +6,17 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import tomllib
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install.answer import answer, disk_filter, problems
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install.images import PBS, PVE
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install.server import toml
 
 HOST: dict[str, Any] = {
@@ -100,7 +103,7 @@ def test_without_a_password_there_is_one_that_nobody_knows() -> None:
     ],
 )
 def test_the_network_from_the_interfaces(interfaces: list[dict[str, Any]], nic: dict[str, str]) -> None:
-    given = {**HOST, "pve_install_mac": "", "pve_network_interfaces": interfaces}
+    given = {**HOST, "pve_install_mac": "", "pve_network_interfaces": interfaces, "pve_network_state": "overridden"}
     assert list(problems(given)) == []
     made = answer(given)["network"]
     assert (made["cidr"], made["gateway"], made["filter"]) == ("192.0.2.11/25", "192.0.2.5", nic)
@@ -265,6 +268,10 @@ def test_bond_and_vlan_of_the_installer() -> None:
             {"bond": {**LACP, "mode": "active-backup", "primary-interface": "52:54:00:00:00:03"}},
             "bond.primary-interface",
         ),
+        ({"bond": {**LACP, "filter": {"ID_NET_DRIVER": "ice"}}}, "bond.members"),
+        ({"bond": {"mode": "802.3ad", "filter": {}}}, "bond.members"),
+        ({"bond": {"mode": "802.3ad", "filter": {"driver": "ice"}}}, "bond.filter.driver"),
+        ({"bond": {**LACP, "filter-match": "all"}}, "bond.filter-match"),
         ({"cidr": "192.0.2.1/24"}, "cidr"),
     ],
 )
@@ -317,3 +324,141 @@ def test_a_factory_serial_number_would_erase_other_machines(method):
 def test_every_character_of_a_text_is_valid_toml():
     made = answer({**HOST, "pve_install_ssh_keys": ["".join(map(chr, range(1, 300)))]})
     assert tomllib.loads(toml(made)) == made
+
+
+def selects(names, properties):
+    wanted = disk_filter([f"/dev/disk/by-id/{name}" for name in names])
+    return any(fnmatchcase(properties.get(key, ""), pattern) for key, pattern in wanted.items())
+
+
+def behind_sas(number, rules):
+    """The properties of a SATA disk behind a SAS controller, with or without the udev rules of sg3-utils."""
+    serial, wwn = f"K7Q2ZC{number}", f"5000c500a1b2c3d{number}"
+    found = {"ID_WWN": f"0x{wwn}", "ID_WWN_WITH_EXTENSION": f"0x{wwn}"}
+    if rules:
+        found |= {"ID_SERIAL": f"3{wwn}", "ID_SERIAL_SHORT": wwn, "ID_SCSI_SERIAL": serial, "SCSI_IDENT_SERIAL": serial}
+    else:
+        found |= {"ID_SERIAL": f"ACME_D120_{serial}", "ID_SERIAL_SHORT": serial}
+    own = f"{'scsi' if rules else 'ata'}-{found['ID_SERIAL']}"
+    return found | {"DEVLINKS": f"/dev/disk/by-id/{own} /dev/disk/by-id/wwn-0x{wwn}"}
+
+
+SATA_NAMES = ("ata-ACME_D120_K7Q2ZC", "scsi-35000c500a1b2c3d", "wwn-0x5000c500a1b2c3d")
+
+
+@pytest.mark.parametrize("rules", [False, True])
+@pytest.mark.parametrize("second", [*SATA_NAMES, "scsi-SATA_ACME_D120_K7Q2ZC"])
+@pytest.mark.parametrize("first", SATA_NAMES)
+def test_the_installer_finds_sata_disks_with_any_udev_rules(first, second, rules):
+    found = [selects([f"{first}1", f"{second}2"], behind_sas(number, rules)) for number in (1, 2, 3)]
+    assert found == [True, True, False]
+
+
+@pytest.mark.parametrize("serial", ["0000000000", "0123456789", "A1"])
+def test_a_serial_number_that_other_disks_may_have_selects_nothing(serial):
+    assert not selects([f"ata-ACME_{serial}"], {"ID_SCSI_SERIAL": serial})
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "latin-1"])
+def test_the_answer_has_only_ascii(encoding, monkeypatch, tmp_path):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    (tmp_path / ".ssh").mkdir()
+    (tmp_path / ".ssh/id_ed25519.pub").write_text("ssh-ed25519 BBBB jürgen@büro\n", encoding=encoding)
+    own = answer({**HOST, "pve_install_ssh_keys": [], "pve_install_root_password": "$6$größer-als"})
+    assert (own["global"]["root-ssh-keys"], toml(own).isascii()) == (["ssh-ed25519 BBBB"], True)
+    given = {**HOST, "pve_install_ssh_keys": ['from="192.0.2.1" ssh-rsa CCCC 🦄\n# Büro\nssh-rsa DDDD me']}
+    assert list(problems(given)) == []
+    assert answer(given)["global"]["root-ssh-keys"] == ['from="192.0.2.1" ssh-rsa CCCC\n\nssh-rsa DDDD me']
+    (found,) = problems({**HOST, "pve_install_ssh_keys": ['command="echo ü" ssh-rsa CCCC']})
+    assert (found.path, found.warning) == ("pve_install_ssh_keys", False)
+
+
+@pytest.mark.parametrize(
+    ("product", "key", "is_valid"),
+    [
+        (PVE, "pve2c-0123456789", True),
+        (PVE, "pve2c-arm-0123456789", False),
+        (PVE, "pbsc-0123456789", False),
+        (PBS, "pbsc-0123456789", True),
+        (PBS, "pbss-arm-0123456789", False),
+        (PBS, "pve2c-0123456789", False),
+    ],
+)
+def test_each_product_has_its_subscription_keys(product, key, is_valid):
+    found = list(problems({**HOST, "pve_install_answer": {"global": {"subscription-key": key}}}, product))
+    assert (found == []) is is_valid
+
+
+def test_a_filter_selects_the_members_of_a_bond():
+    bond = {"filter": {"ID_NET_DRIVER": "ice"}, "filter-match": "all", "mode": "active-backup"}
+    bond["primary-interface"] = "52:54:00:00:00:01"
+    given = {**HOST, "pve_install_mac": "", "pve_install_answer": {"network": {"bond": bond}}}
+    assert list(problems(given)) == []
+    made = tomllib.loads(toml(answer(given)))["network"]
+    assert (made["bond"], "filter" in made) == (bond, False)
+
+
+ADDRESS = {"addresses": ["192.0.2.11/24"], "gateway": "192.0.2.1"}
+BRIDGE = {"name": "vmbr0", "bridge_ports": ["eno1"], "bridge_vlan_aware": True}
+TAGGED = [
+    [BRIDGE, {"name": "vmbr0.20", **ADDRESS}],
+    [{"name": "vmbr0", "bridge_ports": ["eno1.20"], **ADDRESS}],
+    [BRIDGE, {"name": "lan", "vlan_raw_device": "vmbr0", "vlan_id": 20, **ADDRESS}],
+    [
+        {"name": "vmbr0", "type": "OVSBridge", "ovs_ports": ["mgmt", "eno1"]},
+        {"name": "mgmt", "type": "OVSIntPort", "ovs_bridge": "vmbr0", "ovs_tag": 20, **ADDRESS},
+    ],
+]
+
+
+@pytest.mark.parametrize("mac", ["", HOST["pve_install_mac"]])
+@pytest.mark.parametrize("interfaces", TAGGED)
+def test_the_tag_is_compared_however_the_nic_is_named(interfaces, mac):
+    given = {**HOST, "pve_install_mac": mac, "pve_network_interfaces": interfaces, "pve_network_state": "overridden"}
+    (found,) = problems(given)
+    assert (found.warning, "vid to 20" in found.hint, "untagged network in any case" in found.hint) == (True,) * 3
+    assert list(problems({**given, "pve_install_answer": {"network": {"vlan": {"vid": 20}}}})) == []
+    (found,) = problems({**given, "pve_install_answer": {"network": {"vlan": {"vid": 30}}}})
+    assert (found.path, found.warning) == ("pve_install_answer.network.vlan.vid", False)
+
+
+@pytest.mark.parametrize("tag", [1, -1, 4095, "a"])
+def test_an_impossible_tag_for_dhcp(tag):
+    assert [one.path for one in problems({**HOST, "pve_install_dhcp_vlan": tag})] == ["pve_install_dhcp_vlan"]
+
+
+TWO_NICS = {"name": "bond0", "slaves": ["eno1", "eno2"]}
+TAG = {"vlan": {"vid": 10}}
+
+
+@pytest.mark.parametrize(
+    ("product", "network", "interfaces", "missing"),
+    [
+        (PBS, {}, [{**TWO_NICS, **ADDRESS}], [{"name": "eno1"}]),
+        (PBS, {}, [{**BRIDGE, **ADDRESS}], [{"name": "eno1"}]),
+        (PBS, {}, [{"name": "eno1", **ADDRESS}], []),
+        (PBS, {"bond": LACP}, [{**TWO_NICS, **ADDRESS}], []),
+        (PBS, {"bond": LACP, **TAG}, [TWO_NICS, {"name": "bond0.10", **ADDRESS}], []),
+        (PVE, {}, [{"name": "eno1", **ADDRESS}], [{"name": "vmbr0", "state": "absent"}]),
+        (PVE, {}, [{**TWO_NICS, **ADDRESS}], [{"name": "vmbr0", "state": "absent"}]),
+        (PVE, {}, [{**BRIDGE, "name": "vmbr1", **ADDRESS}], [{"name": "vmbr0", "state": "absent"}]),
+        (PVE, {}, [TWO_NICS, {**BRIDGE, "bridge_ports": ["bond0"], **ADDRESS}], []),
+        (PVE, {}, [{"name": "vmbr1", "bridge_ports": ["eno2"]}], []),
+        (PVE, {"bond": LACP}, [{**BRIDGE, **ADDRESS}], [{"name": "bond0", "state": "absent"}]),
+        (PVE, TAG, [BRIDGE, {"name": "vmbr0.10", **ADDRESS}], []),
+        (
+            PVE,
+            TAG,
+            [BRIDGE, {"name": "vlan10", "vlan_raw_device": "vmbr0", **ADDRESS}],
+            [{"name": "vmbr0.10", "state": "absent"}],
+        ),
+    ],
+)
+def test_the_first_site_yml_can_take_over_the_network(product, network, interfaces, missing):
+    given = {**HOST, "pve_install_answer": {"network": network}, "pve_network_interfaces": interfaces}
+    found = list(problems(given, product))
+    assert [yaml.safe_load(item) for one in found for item in re.findall(r"{.*?}", one.hint)] == missing
+    assert [(one.path, one.warning) for one in found] == [(product.own("pve_network_interfaces"), False)] * len(missing)
+    assert all(one.warning for one in problems(given, product, installing=False))
+    assert list(problems({**given, "pve_network_interfaces": [*interfaces, *missing]}, product)) == []
+    assert list(problems({**given, "pve_network_state": "overridden"}, product)) == []

@@ -8,14 +8,14 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install.controller import problems
 
 
-@pytest.mark.parametrize("address", [None, "", "198.51.100.7", "admin", "3rd-floor.example.org."])
-def test_names_and_ipv4_addresses_pass(address):
+@pytest.mark.parametrize("address", [None, "", "198.51.100.7", "2001:db8::7", "admin", "3rd-floor.example.org."])
+def test_names_and_ip_addresses_pass(address):
     assert list(problems(address, {"port": 65535, "unset": None})) == []
 
 
 @pytest.mark.parametrize(
     "address",
-    ["198.51.100.7/25", "a, b", 'a"; b', "https://a", "a:8443", "a\n", "198.51.100.256", "198.51", "2001:db8::7"],
+    ["198.51.100.7/25", "a, b", 'a"; b', "https://a", "a:8443", "a\n", "198.51.100.256", "198.51", "fe80::7"],
 )
 def test_other_addresses_are_refused(address):
     assert [one.path for one in problems(address, {})] == ["pve_install_address"]

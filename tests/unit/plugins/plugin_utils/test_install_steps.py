@@ -56,17 +56,29 @@ def test_check_mode_names_the_disks():
     assert task(given, "install.check").notes == [f"Would install pve1 on {disks[0]} and {disks[1]}"]
 
 
+def test_a_wait_in_vain_says_what_to_do(tmp_path):
+    (tmp_path / "pve1.failed").write_text("the installation has not ended within 3600 s.")
+    assert task(run(pve_install_directory=str(tmp_path)), "install.ended").problems == [
+        "pve1: the installation has not ended within 3600 s. Run the playbook again to start over."
+    ]
+    (tmp_path / "pve1.report").touch()
+    assert task(run(pve_install_directory=str(tmp_path)), "install.ended").problems == []
+
+
 @pytest.mark.parametrize(
-    ("step", "text"),
+    ("user", "options", "refused"),
     [
-        ("asked", "pve1: the installer has not asked for its answer file within 1200 s. The console shows whether"),
-        ("ended", "pve1: the installation has not ended within 3600 s. The console shows where it stopped."),
+        ("root", {}, False),
+        (None, {}, True),
+        ("admin", {}, True),
+        ("admin", {"first-boot": {"source": "from-iso"}}, False),
+        (None, {"first-boot": {"source": "from-iso"}}, True),
     ],
 )
-def test_a_wait_in_vain_says_what_to_do(step, text):
-    (call,) = task(run(__pve_install_offer={"url": "https://controller.example:8443"}), f"install.{step}").calls
-    assert call.arguments["msg"].startswith(text)
-    assert call.arguments["msg"].endswith("Run the playbook again to start over.")
+def test_only_root_can_log_in_unless_a_program_creates_users(user, options, refused):
+    given = run(__pve_install_found={"user": user}, pve_install_answer=options)
+    assert bool(task(given, "install.user").problems) is refused
+    assert task(given, "install.started").calls[0].arguments["fail_if_denied"] is not bool(options)
 
 
 def test_gather_reads_texts():
@@ -109,7 +121,7 @@ def test_a_machine_without_a_bmc_is_awaited(method):
     given = run(pve_install_method=method, __pve_install_offer={"url": "https://controller.example:8443"})
     assert decided(given, "install.takes_part")
     assert bmc_calls(pve_install_method=method) == []
-    assert task(given, "install.attended").calls[0].arguments["hosts"] == ["pve1"]
+    assert task(given, "install.wait").calls[0].arguments["hosts"] == ["pve1"]
 
 
 def test_the_protocol_of_a_group_does_not_install_a_machine_without_a_bmc():

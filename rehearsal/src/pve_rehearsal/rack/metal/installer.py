@@ -22,6 +22,7 @@ def make_image(directory: Path, more: dict[str, bytes] | None = None) -> Path:
     files, image = directory / "files", directory / "proxmox-ve.iso"
     (files / "boot").mkdir(parents=True)
     for name, content in {"boot/linux26": b"kernel", "boot/initrd.img": b"initrd", **(more or {})}.items():
+        (files / name).parent.mkdir(parents=True, exist_ok=True)
         (files / name).write_bytes(content)
     (files / "auto-installer-capable").touch()
     (files / "boot.img").write_bytes(bytes(2048))
@@ -41,9 +42,10 @@ def settings(image: str | Path) -> dict[str, Any]:
         return tomllib.loads(target.read_text())
 
 
-def description(serial: str, *macs: str) -> dict[str, Any]:
+def description(serial: str, *macs: str, schema: str = "1.0") -> dict[str, Any]:
+    """An installer that knows a bond and a VLAN has the `schema` 1.1."""
     return {
-        "$schema": {"version": "1.0"},
+        "$schema": {"version": schema},
         "product": {"fullname": "Proxmox VE", "product": "pve", "enable_btrfs": True},
         "iso": {"release": "9.2", "isorelease": "1"},
         "dmi": {"system": {"serial": serial, "name": "R1"}, "baseboard": {"serial": f"{serial}-B"}, "chassis": {}},
