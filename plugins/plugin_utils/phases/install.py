@@ -189,7 +189,7 @@ def user(host: Host) -> Work:
     if name != "root" and not (name and _has_first_boot(host)):
         yield Problem(
             f"{host.name}: ansible_user: expected root, found {name or 'nothing'}. The installed system has no other user,"
-            " and no sudo. Set ansible_user: root, or run install.yml and the first site.yml with -e ansible_user=root."
+            " and no sudo. Set ansible_user: root."
         )
 
 
