@@ -2791,7 +2791,7 @@
     pve1.pve_install_boot_port: 70000
   errors:
     - >-
-      pve1: pve_install_address: expected a host name or an IPv4 address, without a prefix, scheme or port, found '192.0.2.9/26'
+      pve1: pve_install_address: expected a host name or an IP address, without a prefix, scheme or port, found '192.0.2.9/26'
     - >-
       pve1: pve_install_boot_port: expected a port from 1 to 65535, found 70000
 - name: two machines to install with one serial number, and one to install again
