@@ -17,6 +17,7 @@ from ..api.product import Product
 from ..core import wording
 from ..core.effects import Declared
 from ..core.errors import TaskError
+from ..core.reader import require_reader
 from ..node.pem import KeyPair, blocks, gaps, read_pair
 from .node_certificate import DAY, CertificateChange, Endpoint, NodeCertificate, predicted_fields
 
@@ -61,6 +62,8 @@ def converge(
             return _result(None, before, before)
         if module.check_mode:
             return _result(plan, before, dict(plan.after))
+        # the web server restarts for it
+        require_reader()
         try:
             return _result(plan, before, node.apply(plan, pair))
         except TaskError as error:

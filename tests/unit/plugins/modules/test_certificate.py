@@ -17,6 +17,7 @@ import pytest
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.certificates import node_certificate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.certificates.node_certificate import Endpoint
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import certificates
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import pem as node_pem
@@ -483,3 +484,9 @@ def test_staging_certificate_is_replaced_under_a_production_account(
     ready.api.send = staged
     result = ready.run(state="acme", check=True)
     assert (result["failed"], result["changed"]) == (False, ordered)
+
+
+def test_the_web_server_is_not_restarted_without_a_controller(machine: Machine, files: Files, monkeypatch: Any) -> None:
+    monkeypatch.setattr(reader, "abandoned", lambda: True)
+    assert "Ansible is no longer connected" in machine.run(**own(files))["msg"]
+    assert machine.api.writes == []

@@ -276,7 +276,7 @@ def manager_status() -> dict[str, Any]:
             **({"node_request": requests} if requests else {}),
             "service_status": services,
             "timestamp": int(time.time()),
-            **({"imbalance": 0} if paths.release() >= (9, 2) else {}),
+            **({"imbalance": 0} if paths.release() >= (9, 3) else {}),
         }
         if notes["disarm"]:
             modes = {lrm_status(name).get("mode") for name, state in status["node_status"].items() if state == "online"}
