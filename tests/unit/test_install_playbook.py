@@ -5,9 +5,12 @@
 """What playbooks/install.yml says about machines that it does not install."""
 
 import socket
+import threading
 
+import ports
 import pytest
 import yaml
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from pve_rehearsal.rack.metal import installer
 from site_playbook import runner
 
@@ -94,3 +97,32 @@ def test_a_denied_login_fails_at_once(tmp_path_factory, tmp_path):
     assert run.code == 2
     assert "pve1: the login is denied" in run.output
     assert "check ansible_user" in run.output
+
+
+@pytest.mark.system
+def test_an_installer_that_never_asks_may_have_an_infiniband_port(tmp_path_factory, tmp_path, request):
+    variables = {"pve_install_port": ports.reserve(request), "pve_install_timeout": 1}
+    run = from_a_stick(tmp_path_factory, tmp_path, "timed out", "-e", "pve_install_confirm=pve1", **variables)
+    assert "pve1: the installer has not asked for its answer file within 1 s" in run.output
+    assert "InfiniBand" in run.output
+
+
+@pytest.mark.system
+def test_a_report_without_a_host_key_fails_the_host(tmp_path_factory, tmp_path, request):
+    state = tmp_path / "state"
+
+    def install():
+        Deadline(90).until("the server", lambda: (accepts(variables["pve_install_port"]), None))
+        answer = installer.fetch_answer(state / "proxmox.iso", installer.description("S1", "52:54:00:00:00:01"))
+        installer.report(answer, dict.fromkeys(installer.KEYS, "unknown"))
+
+    variables = {"pve_install_port": ports.reserve(request), "pve_install_timeout": 30}
+    threading.Thread(target=install, daemon=True).start()
+    run = from_a_stick(tmp_path_factory, tmp_path, "timed out", "-e", "pve_install_confirm=pve1", **variables)
+    assert "pve1: the installer has finished, but could not read the SSH host key" in run.output
+    assert "Not installed: pve1." in run.output
+
+
+def accepts(port):
+    with socket.socket() as client:
+        return client.connect_ex(("127.0.0.1", port)) == 0
