@@ -120,7 +120,7 @@ def test_a_report_without_a_host_key_fails_the_host(tmp_path_factory, tmp_path, 
     threading.Thread(target=install, daemon=True).start()
     run = from_a_stick(tmp_path_factory, tmp_path, "timed out", "-e", "pve_install_confirm=pve1", **variables)
     assert "pve1: the installer has finished, but could not read the SSH host key" in run.output
-    assert "Not installed: pve1." in run.output
+    assert run.code == 2
 
 
 def accepts(port):
