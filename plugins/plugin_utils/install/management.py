@@ -25,8 +25,9 @@ class Management:
         interfaces = [one for one in items if one.get("state") != "absent"]
         self.by_name = {str(one.get("name")): one for one in interfaces}
         nets = ((one, network(text)) for one in interfaces for text in terms.name_list(one.get("addresses")))
-        own: list[tuple[Item | None, Any]] = [(one, net) for one, net in nets if net and net.ip == self.ip]
-        self.interface, self.net = own[0] if own else (None, None)
+        own = [(one, net) for one, net in nets if net and net.ip == self.ip]
+        self.interface: Item | None = own[0][0] if own else None
+        self.net: Any = own[0][1] if own else None
         home: Item = next((one for one in (given.get("pve_networks") or {}).values() if self._within(one)), {})
         if self.net is None and home:
             self.net = network(f"{self.ip}/{home['cidr'].partition('/')[2]}")
