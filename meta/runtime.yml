@@ -231,6 +231,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     multipath_lun:
       action_plugin: baremetal.proxmox.node_module
+    node_address:
+      action_plugin: baremetal.proxmox.node_module
     node_alerts:
       action_plugin: baremetal.proxmox.node_module
     node_base:

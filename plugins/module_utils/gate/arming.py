@@ -62,6 +62,14 @@ class Arming:
         elif self.fences():
             self._stop_services([], deadline)
 
+    def disarm_own_node(self, deadline: Deadline) -> None:
+        """Stops HA on this node alone, which needs no call to another node. Its guests keep running."""
+        done = self.record.read().ha
+        if done and not done.services:
+            self.disarm(deadline)
+        elif self.fences():
+            self._stop_services(done.services if done else [], deadline, [self.record.machine.hostname])
+
     def arm(self, deadline: Deadline) -> None:
         """Services on nodes that cannot be reached stay in the record. These nodes start them when it is their turn."""
         done = self.record.read().ha
@@ -134,14 +142,15 @@ class Arming:
         rows = [row for row in self._rows() if row["type"] == "lrm"]
         return {str(row["node"]) for row in rows if any(sign in str(row["status"]) for sign in signs)}
 
-    def _stop_services(self, stopped: list[list[str]], deadline: Deadline) -> None:
-        online = self._online()
+    def _stop_services(self, stopped: list[list[str]], deadline: Deadline, nodes: Sequence[str] = ()) -> None:
+        """On all online nodes by default. Only then does the record say that this run has finished disarming."""
+        online = nodes or self._online()
         running = [[node, service] for service in _SERVICES for node in online if self._runs(node, service)]
         if services := [*stopped, *(one for one in running if one not in stopped)]:
             self._note(Disarmed(services))
             for node, service in running:
                 self._switch(node, service, "stop", deadline)
-            self._note(Disarmed(services, run=Run.current().id))
+            self._note(Disarmed(services) if nodes else Disarmed(services, run=Run.current().id))
 
     def _has_command(self) -> bool:
         """An older or stopped LRM would never follow it, and a guest that awaits its recovery defers it without end."""

@@ -64,7 +64,7 @@ def converge(module: Any) -> dict[str, Any]:
         checks.until_back(machine, None, Deadline(params["patience"]))
     ceph = Ceph.from_module(module) if asks else None
     with contextlib.closing(ceph) if ceph else contextlib.nullcontext():
-        return Gate(module, machine, _connect, ceph).run()
+        return Gate(module, machine, connect_locally, ceph).run()
 
 
 def _is_open(machine: Machine) -> bool:
@@ -73,7 +73,7 @@ def _is_open(machine: Machine) -> bool:
     return step is not None and step.run == Run.current().id
 
 
-def _connect() -> Client:
+def connect_locally() -> Client:
     """The network is changed before the role pve_host installs the HTTP library."""
     return Client(Pvesh() if HttpSession.missing_library() else local_session(), local=True)
 

@@ -138,6 +138,7 @@ class NetworkChange:
             "due": changed,
             "missing_packages": missing,
             "diff": _diff(before, plan.text, files | self._replacements(additions.hooks)),
+            "removed_addresses": sorted(self.in_use.find_removed(plan)) if changed else [],
             "renames": {new: old for old, new in moved.items()},
             "mtus": {address: device.mtu for device in known.values() for address in device.addresses},
         }

@@ -83,11 +83,13 @@ class InUse:
             found.append(Peer("the QDevice", self.corosync.qdevice, QNETD_PORT))
         return found
 
+    def find_removed(self, plan: InterfacesPlan) -> set[str]:
+        """The present addresses that the plan removes, now or with the next boot."""
+        return ((_static(plan.before.values()) | self._ended_leases(plan)) & self._own) - _kept(plan)
+
     def findings(self, plan: InterfacesPlan) -> list[Finding]:
-        """One for each address in use that the plan removes, now or with the next boot."""
-        stopped = {name for name, item in plan.before.items() if not item["autostart"] and item["addresses"]}
-        kept = _static(item for name, item in plan.after.items() if item["autostart"] or name in stopped)
-        removed = ((_static(plan.before.values()) | self._ended_leases(plan)) & self._own) - kept
+        """One for each address in use that the plan removes."""
+        removed, kept = self.find_removed(plan), _kept(plan)
         if not removed:
             return []
         uses = {**dict(self._last_in_ceph_networks(removed, (self._own - removed) | kept)), **self.addresses}
@@ -160,6 +162,11 @@ class InUse:
                 if before.get(key) in ("dhcp", "auto") and after.get(key) != before[key] and "local" in info:
                     found.add(info["local"])
         return found
+
+
+def _kept(plan: InterfacesPlan) -> set[str]:
+    stopped = {name for name, item in plan.before.items() if not item["autostart"] and item["addresses"]}
+    return _static(item for name, item in plan.after.items() if item["autostart"] or name in stopped)
 
 
 def _static(items: Iterable[Mapping[str, Any]]) -> set[str]:

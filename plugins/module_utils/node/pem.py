@@ -70,6 +70,11 @@ def read_pair(certificate: str, key: str, now: float, run: Callable[..., Any] | 
     return KeyPair(tuple(chain), secret)
 
 
+def list_names(certificate: str, run: Callable[..., Any]) -> list[str]:
+    """The alternative names and addresses of the first certificate. Empty if there is none."""
+    return [name for block in blocks(certificate, "CERTIFICATE")[:1] for name in _read_certificate(block, 0, run).names]
+
+
 def _read_certificate(block: str, number: int, run: Callable[..., Any]) -> Certificate:
     done = run(OPENSSL_X509, secret=f"{block}\n")
     known = dict(re.findall(r"^(subject|issuer|notBefore|notAfter)=(.*)$", done.stdout, re.MULTILINE))

@@ -9,7 +9,6 @@ Containers share the kernel of their host, so only files are written there.
 
 from __future__ import annotations
 
-import ipaddress
 import re
 import socket
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -21,6 +20,7 @@ from . import kernel_pin
 from .boot import KernelParameters
 from .commands import Command
 from .configuration import HEADER, Configuration, Context, Refresh, RuntimeChange, Setting, Symlink
+from .hosts_file import HOSTS, Address, is_loopback, parse_address, with_node, without_node
 from .kernel_settings import MODULE, kernel_parameters, loaded_modules, module_options, no_swap, sysctl, zfs_arc
 from .machine import Machine, require_root, resolve
 from .time_zones import time_zone
@@ -28,7 +28,6 @@ from .time_zones import time_zone
 if TYPE_CHECKING:
     from ..core.options import Options
 
-HOSTS = "/etc/hosts"
 CLOUD = "/etc/cloud/cloud.cfg.d"
 CHRONY = "/etc/chrony/chrony.conf"
 CHRONY_SOURCES = "/etc/chrony/sources.d/baremetal-proxmox.sources"
@@ -55,11 +54,14 @@ def host_name(fqdn: str, address: str, on: Context) -> Iterable[Setting]:
     if not identifiers.HOST.fullmatch(address):
         raise InputError(f"address: expected an IP address, found '{address}'.")
     # in the notation of the resolver
-    address = str(_ip(address) or address)
+    own = parse_address(address)
+    address = str(own or address)
     name, old = fqdn.partition(".")[0], on.machine.hostname
+    text = on.machine.read(HOSTS) or ""
+    text = without_node(text, fqdn, lambda other: own is not None and _is_former(on.machine, other, own))
     files: dict[str, str | Symlink | None] = {
         "/etc/hostname": f"{name}\n",
-        HOSTS: _hosts(_without_former(on.machine, fqdn, address), fqdn, address, {name, old} - {"localhost"}),
+        HOSTS: with_node(text, fqdn, address, {name, old} - {"localhost"}),
     }
     if on.machine.path(CLOUD).is_dir():
         files[f"{CLOUD}/99-baremetal-proxmox.cfg"] = HEADER + "manage_etc_hosts: false\npreserve_hostname: true\n"
@@ -67,7 +69,7 @@ def host_name(fqdn: str, address: str, on: Context) -> Iterable[Setting]:
     if old != name:
         runtime.append(RuntimeChange("host name", old, name, lambda: socket.sethostname(name)))
     found = _resolved(name)
-    if address not in found or any(map(_loopback, found)):
+    if address not in found or any(map(is_loopback, found)):
         runtime.append(
             RuntimeChange(f"address of {name}", ", ".join(found), address, lambda: _require_address(name, address))
         )
@@ -78,74 +80,22 @@ def _resolved(name: str) -> list[str]:
     return [one for one in resolve(name)[1] if not one.startswith("fe80:")]
 
 
-def _loopback(address: str) -> bool:
-    return address.startswith("127.") or address == "::1"
-
-
 def _require_address(name: str, address: str) -> None:
     found = _resolved(name)
-    if address not in found or any(map(_loopback, found)):
+    if address not in found or any(map(is_loopback, found)):
         raise ProxmoxError(
             f"{name} resolves to {', '.join(found) or 'nothing'} instead of {address}",
             hint=f"Check {HOSTS} and the DNS.",
         )
 
 
-def _ip(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
-    try:
-        return ipaddress.ip_address(text)
-    except ValueError:
-        return None
-
-
-def _without_former(machine: Machine, fqdn: str, address: str) -> str:
-    """/etc/hosts without the node's names at addresses that it no longer has."""
-    name, own, lines = fqdn.partition(".")[0].lower(), _ip(address), []
-    for line in (machine.read(HOSTS) or "").splitlines():
-        entry, sign, comment = line.partition("#")
-        first, *names = entry.split() or [""]
-        named = {name, fqdn.lower().rstrip(".")} & {one.lower().rstrip(".") for one in names}
-        if named and own and (other := _ip(first)) and _is_former(machine, other, own):
-            rest = [one for one in names if one.partition(".")[0].lower() != name]
-            if not rest:
-                continue
-            line = " ".join([first, *rest, sign + comment]).rstrip()
-        lines.append(line)
-    return "".join(f"{line}\n" for line in lines)
-
-
-def _is_former(
-    machine: Machine,
-    other: ipaddress.IPv4Address | ipaddress.IPv6Address,
-    own: ipaddress.IPv4Address | ipaddress.IPv6Address,
-) -> bool:
+def _is_former(machine: Machine, other: Address, own: Address) -> bool:
     """A node without any IPv6 address may still get this one, and the resolver ranks it last until then (RFC 6724)."""
     if other == own or other.is_loopback:
         return False
-    present = [own, *filter(None, map(_ip, machine.addresses()))]
+    present = [own, *filter(None, map(parse_address, machine.addresses()))]
     has_six = any(one.version == 6 and not (one.is_loopback or one.is_link_local) for one in present)
     return other not in present and (other.version == 4 or has_six)
-
-
-def _hosts(text: str, fqdn: str, address: str, names: set[str]) -> str:
-    """/etc/hosts with an entry for the node. C(names) are removed from loopback addresses."""
-    own = list(dict.fromkeys([address, fqdn, fqdn.partition(".")[0]]))
-    lines = []
-    for line in text.splitlines():
-        words = line.partition("#")[0].split()
-        if words and _loopback(words[0]) and any(word.partition(".")[0] in names for word in words[1:]):
-            words = [words[0], *(word for word in words[1:] if word.partition(".")[0] not in names)]
-            line = " ".join(words) if len(words) > 1 else ""
-            if not line:
-                continue
-        lines.append(line)
-    known = [line.partition("#")[0].split() for line in lines]
-    if not any(words[:1] == ["127.0.0.1"] and "localhost" in words for words in known):
-        lines.insert(0, "127.0.0.1 localhost")
-        known.insert(0, ["127.0.0.1"])
-    if own not in known:
-        lines.insert(next(place for place, words in enumerate(known) if words[:1] == ["127.0.0.1"]) + 1, " ".join(own))
-    return "".join(f"{line}\n" for line in lines)
 
 
 def ntp_servers(servers: Sequence[str], on: Context) -> Iterable[Setting]:

@@ -26,6 +26,7 @@ NAMES = {
     "cluster_power",
     "guest_drill",
     "guest_restore",
+    "node_address",
     "node_maintenance",
     "node_recover",
     "node_remove",

@@ -269,6 +269,12 @@ renames:
   description: Renamed NICs, with the old name by new name.
   returned: unless O(state=gathered)
   type: dict
+removed_addresses:
+  description: The addresses that the change takes from the machine.
+  returned: unless O(state=gathered)
+  type: list
+  elements: str
+  version_added: 0.8.0
 mtus:
   description: The MTU of each address of the machine before the change.
   returned: unless O(state=gathered)

@@ -100,13 +100,16 @@ class Product:
         wanted = Candidate(host.name, self.role, name, address, cluster_name, self.url(host))
         return map(Problem, host_problems(host.node, wanted, list(RELEASES), installed=installed))
 
+    def fqdn(self, host: Host) -> str:
+        return ".".join(filter(None, [self.value(host, "name"), self.value(host, "domain")]))
+
     def naming(self, host: Host) -> Work:
         node, name, address = host.node, self.value(host, "name"), self.value(host, "address")
         loopback = any(one.startswith("127.") or one == "::1" for one in node["resolves_to"])
         # Proxmox VE skips them (get_ip_from_hostname), so an existing node keeps such an entry
         loopback = loopback and not node["proxmox"]["installed"]
         if node["hostname"] != name or address not in node["resolves_to"] or loopback or not node["localhost"]:
-            config = {"fqdn": ".".join(filter(None, [name, self.value(host, "domain")])), "address": address}
+            config = {"fqdn": self.fqdn(host), "address": address}
             yield Call({"config": config}, [Change("set", "the host name and its address", new=config)])
 
     def keyring(self, host: Host, suite: str, *, download: bool) -> dict[str, str]:

@@ -11,7 +11,7 @@ from ...module_utils.disks import file_systems
 from ...module_utils.node import networking
 from ...module_utils.node.settings import CONFIG_SPEC, required_packages
 from ..host.upgrade import upgrade_due
-from . import debian, ha
+from . import debian, ha, own_address
 from .context import Data, Host
 from .debian import PVE
 from .model import Call, Phase, Work
@@ -120,6 +120,12 @@ def check(host: Host) -> Work:
 @PHASE.step("node_settings")
 def name(host: Host) -> Work:
     return PVE.naming(host)
+
+
+@PHASE.step("node_address")
+def address(host: Host) -> Work:
+    if own_address.is_outdated(host):
+        yield own_address.call(host)
 
 
 @PHASE.step("packages")

@@ -7,11 +7,12 @@
 from __future__ import annotations
 
 from dataclasses import asdict, dataclass
+from ipaddress import ip_interface
 
 from ...module_utils.core.effects import Change
 from ..host.findings import foreign_member
 from ..network.pings import Peer, required_pings
-from . import gate
+from . import gate, own_address
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 
@@ -142,6 +143,17 @@ def remains(host: Host) -> Work:
         yield Call({"networking": True}, ())
 
 
+def _loses_own_address(host: Host) -> bool:
+    return due(host) and own_address.is_losing(host, host.result(_SURVEY).get("removed_addresses", ()))
+
+
+@PHASE.step("node_address", part_of="network.change")
+def address(host: Host) -> Work:
+    """The other nodes change over while both addresses answer. The plan shows this with the phase host."""
+    if _loses_own_address(host) and own_address.get_wanted(host) in host.node["addresses"]:
+        yield own_address.call(host)
+
+
 @PHASE.step("cluster_gate", part_of="network.change")
 def lock(host: Host) -> Work:
     if _any_due(host) and _member(host):
@@ -179,3 +191,12 @@ def unlock(host: Host) -> Work:
     """On all hosts. Without a change of the network, it arms the HA that a killed run has left disarmed."""
     call = gate.call(host, "unlocked", reason=_REASON, force=_force(host))
     yield call if _any_due(host) else Call(call.arguments)
+
+
+@PHASE.step("node_address", part_of="network.change")
+def late_address(host: Host) -> Work:
+    """The new address has come with the same change that took the old one."""
+    if _loses_own_address(host) and own_address.get_wanted(host) not in host.node["addresses"]:
+        listed = [one for item in host.values[OF_NODE.interfaces] for one in item.get("addresses", ())]
+        if own_address.get_wanted(host) in [str(ip_interface(one).ip) for one in listed]:
+            yield own_address.call(host)

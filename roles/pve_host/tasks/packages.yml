@@ -5,6 +5,10 @@
 - name: Set the host name and address
   baremetal.proxmox.step: {name: host.name}
 
+- name: Let the cluster and the certificate follow a new address
+  baremetal.proxmox.step: {name: host.address}
+  throttle: 1
+
 - name: Install the Python libraries that setting the subscription key requires
   baremetal.proxmox.step: {name: host.libraries}
 

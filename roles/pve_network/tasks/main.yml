@@ -15,6 +15,10 @@
   ansible.builtin.include_tasks: install.yml
   when: lookup('baremetal.proxmox.due', 'network.packages')
 
+- name: Move the node off an address that it is about to lose
+  baremetal.proxmox.step: {name: network.address}
+  throttle: 1
+
 - name: Change the network under the cluster lock
   block:
     - name: Lock the cluster
@@ -38,3 +42,7 @@
   always:
     - name: Arm HA and unlock the cluster
       baremetal.proxmox.step: {name: network.unlock}
+
+- name: Move the node to the address that it has just got
+  baremetal.proxmox.step: {name: network.late_address}
+  throttle: 1

@@ -62,6 +62,15 @@ class Members:
 
 
 @dataclass
+class OwnAddress:
+    """C(announced): the one by which the other nodes know this node."""
+
+    announced: str
+    resolved: list[str]
+    is_present: bool
+
+
+@dataclass
 class Link:
     number: int
     address: str | None
@@ -193,6 +202,23 @@ def offline(reading: Members, _context: Context) -> Faults:
             yield Fault(f"{name} is not in the cluster", {"node": name})
         elif not reading.online[name]:
             yield Fault(f"{name} is offline", {"node": name})
+
+
+@ROWS.add(
+    "address/{node}",
+    OwnAddress,
+    title="The cluster knows a node by an address that it no longer has, or that its name no longer resolves to",
+    advice="Set pve_host_address to its present address, and run site.yml",
+    rounds=SELDOM,
+    quiet=Quiet.RUN,
+)
+def own_address(reading: OwnAddress, context: Context) -> Faults:
+    known = f"the other nodes know it as {reading.announced}"
+    if reading.announced not in reading.resolved:
+        text = f"{known}, but its name resolves to {', '.join(reading.resolved) or 'nothing'}"
+        yield Fault(text, hint=context.check.advice)
+    elif not reading.is_present:
+        yield Fault(f"{known}, which none of its interfaces has", hint=context.check.advice)
 
 
 @ROWS.add(

@@ -11,11 +11,12 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, cast
 
 from ...cluster import corosync
-from ...cluster.membership import LOCAL_CONF
+from ...cluster.membership import LOCAL_CONF, parse_json, parse_members
 from ...core.errors import ProxmoxError
 from ...lease import losses
 from ...network import transfers
 from ...node import host_keys
+from ...node import machine as system
 from ...node.hardware import nics as cards
 from ...sdn import readings as sdn_readings
 from ...sdn import runtime as sdn_runtime
@@ -23,7 +24,7 @@ from .. import mounts as storage_mounts
 from .. import tokens
 from ..check import typed
 from ..rows.access import TokenExpiry
-from ..rows.cluster import MembershipTime, TransferNetwork
+from ..rows.cluster import MembershipTime, OwnAddress, TransferNetwork
 from ..rows.machine import Api, Certificate, HostKey, MissingNic, Zone
 from ..rows.storages import Replication, Storage, Unmounted
 from . import inactive, machine
@@ -132,6 +133,14 @@ def transfer_networks(probe: Probe) -> Readings:
 @SOURCES.add("tokens", TokenExpiry, on=Machines.CLUSTER)
 def cluster_tokens(probe: Probe) -> Readings:
     return tokens.of_cluster(probe.machine)
+
+
+@SOURCES.add("address", OwnAddress, on=Machines.NODES)
+def own_address(probe: Probe) -> Readings:
+    member = parse_members(parse_json(probe.machine.read("/etc/pve/.members"))).get(probe.name)
+    if member and member.address:
+        resolved = system.resolve(probe.name)[1]
+        yield OwnAddress(member.address, resolved, member.address in probe.machine.addresses())
 
 
 @SOURCES.add("host-key", HostKey, on=Machines.NODES)

@@ -202,6 +202,7 @@ FAULTS = {
     "quorum": ("no quorum (1 of 3", sets("off", {"pve2", "pve3"})),
     "pmxcfs/pve2": ("/etc/pve is read-only", sets("pve2.writable", False)),
     "node/pve2": ("pve2 is offline", sets("off", {"pve2"})),
+    "address/pve2": ("know it as 192.0.2.2, but its name resolves to 192.0.2.22", sets("pve2.resolved", "192.0.2.22")),
     "link/0": ("to pve3 is disconnected", sets("pve2.lost_peers", {"pve3"})),
     "qdevice": ("does not vote", sets("pve2.qdevice", "A,NV,NMW")),
     "releases": ("different major releases", OLD_RELEASE),

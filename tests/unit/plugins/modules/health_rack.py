@@ -81,6 +81,7 @@ class Box(machine.Machine):
     def heal(self):
         self.stopped, self.programs, self.hanging, self.api = set(), {}, set(), {}
         self.starting, self.disabled = set(), set()
+        self.address = self.resolved = f"192.0.2.{self.hostname[3]}"
         self.mount_flags, self.writable, self.lost_peers, self.qdevice = 0, True, set(), "A,V,NMW"
         self.files = {
             "/proc/net/bonding/bond0": bond(("e2", "up", 1, 61)),
@@ -92,7 +93,7 @@ class Box(machine.Machine):
     def read_bytes(self, absolute):
         files = {**self.rack.files, **self.files}
         if absolute == "/etc/pve/.members":
-            nodes = {name: {"online": name not in self.rack.off} for name in NODES}
+            nodes = {name: {"online": name not in self.rack.off, "ip": f"192.0.2.{name[3]}"} for name in NODES}
             return json.dumps({"cluster": {"quorate": self.rack.quorate}, "nodelist": nodes}).encode()
         return answer(files[absolute]).encode() if absolute in files else super().read_bytes(absolute)
 
@@ -113,6 +114,8 @@ class Box(machine.Machine):
             output = ""
         else:
             output = self._output(argv[0], given)
+        if argv[0] == "ip" and isinstance(output, list):
+            output = [*output, {"ifname": "mgmt", "addr_info": [{"local": self.address}]}]
         return commands.Output(argv, 0, output if isinstance(output, str) else json.dumps(output))
 
     def _output(self, program, given):
@@ -158,7 +161,7 @@ class Rack:
             (os, "statvfs", lambda path: self.current.statvfs(path)),
             (os, "geteuid", lambda: 0),
             (os, "fsync", lambda _handle: None),
-            (machine, "resolve", lambda name: (name, [])),
+            (machine, "resolve", lambda name: (name, [self.current.resolved])),
             (node_info, "Machine", lambda: self.current),
             (status, "Machine", lambda: self.current),
             (server_jobs, "Machine", lambda: self.current),

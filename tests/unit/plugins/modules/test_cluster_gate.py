@@ -111,7 +111,7 @@ def cluster(api, _machine, monkeypatch):  # noqa: F811
     for module in (checks, links):
         monkeypatch.setattr(module, "corosync_status", found.corosync)
     monkeypatch.setattr(converge, "Machine", lambda: found.machine)
-    monkeypatch.setattr(converge, "_connect", lambda: Client(api))
+    monkeypatch.setattr(converge, "connect_locally", lambda: Client(api))
     monkeypatch.setattr(converge.Ceph, "from_module", lambda _module: found.ceph)
     monkeypatch.setattr(converge, "Deadline", functools.partial(Deadline, sleep=lambda _seconds: None))
     return found
