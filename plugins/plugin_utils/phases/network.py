@@ -7,9 +7,9 @@
 from __future__ import annotations
 
 from dataclasses import asdict, dataclass
-from ipaddress import ip_interface
 
 from ...module_utils.core.effects import Change
+from ...module_utils.network.interfaces.address_checks import addresses
 from ..host.findings import foreign_member
 from ..network.pings import Peer, required_pings
 from . import gate, own_address
@@ -197,6 +197,6 @@ def unlock(host: Host) -> Work:
 def late_address(host: Host) -> Work:
     """The new address has come with the same change that took the old one."""
     if _loses_own_address(host) and own_address.get_wanted(host) not in host.node["addresses"]:
-        listed = [one for item in host.values[OF_NODE.interfaces] for one in item.get("addresses", ())]
-        if own_address.get_wanted(host) in [str(ip_interface(one).ip) for one in listed]:
+        listed = [str(one.ip) for item in host.values[OF_NODE.interfaces] for one in addresses(item)]
+        if own_address.get_wanted(host) in listed:
             yield own_address.call(host)

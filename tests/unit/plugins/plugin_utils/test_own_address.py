@@ -21,7 +21,7 @@ def list_moving(wanted=NEW, announced=OLD, resolved=(OLD,), present=(OLD, NEW), 
         "pve_host_name": "pve1",
         "pve_host_domain": "example.org",
         "pve_host_address": wanted,
-        "pve_network_interfaces": [{"name": "vmbr0", "addresses": [f"{NEW}/24"]}],
+        "pve_network_interfaces": [{"name": "eno1", "addresses": None}, {"name": "vmbr0", "addresses": [f"{NEW}/24"]}],
         "__pve_network_plan": {"due": bool(removed), "removed_addresses": list(removed)},
     }
     calls = {name: step(name, node, **variables).calls for name in STEPS}
