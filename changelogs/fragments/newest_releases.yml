@@ -16,7 +16,7 @@ bugfixes:
   - Alerts - on Proxmox Backup Server 4.2.14 and later, the messages of the watch keep their severity and type.
   - Backup servers - accept subscription keys for arm64.
   - storage - on Proxmox VE 9.3, the plan refuses a new ``server`` of an ESXi storage without ``recreate``, and a new volume group on
-    a target that offers its LUNs to guests. Both failed during the run.
+    a target that offers its LUNs to guests. Both failed during the run. The validation warns of such a target.
   - ACME plugins - the DNS APIs ``hetzner`` and ``linode`` are refused where they are gone, with the names of their successors.
   - Ceph - the warning about too many placement groups uses the limit of Umbrella, 500, for that release.
   - Waits for running tasks see more than the newest 50.

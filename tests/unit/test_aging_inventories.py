@@ -27,6 +27,14 @@ def test_an_address_with_the_prefix_0(validate):
     assert len(warned(verdict, "pve_network_interfaces[eno1].addresses: 192.0.2.11/0 has the prefix 0")) == 1
 
 
+@pytest.mark.parametrize(("content", "count"), [({}, 1), ({"content": ["images"]}, 1), ({"content": ["none"]}, 0)])
+def test_a_volume_group_on_a_lun_that_guests_can_get(validate, content, count):
+    san = {"storage": "san", "type": "iscsi", "portal": "192.0.2.30", "target": "iqn.2026-01.org.example:san"}
+    lvm = {"storage": "vg", "type": "lvm", "vgname": "vg0", "base": "san:0.0.1.scsi-36001"}
+    verdict = validate(pve_storage_definitions=[san | content, lvm])
+    assert len(warned(verdict, "pve_storage_definitions[vg].base: the storage san also offers")) == count
+
+
 def test_ha_on_a_standalone_node(validate):
     vm = {"vmid": 140, "disks": {"scsi0": {"storage": "local-lvm", "size": "8G"}}}
     guests = {"pve_guest_vms": [vm], "pve_ha_guests": [{"sid": "vm:140"}]}

@@ -41,6 +41,18 @@ def problems(resource: Resource, api: Api, changes: Sequence[Change]) -> Iterato
             yield change.finding("base", problem, hint, warning=bool(api.memory and api.memory.repairs))
 
 
+def warn_of_shared_bases(storages: Mapping[str, Item]) -> Iterator[Finding]:
+    """For an inventory, which tells neither the release nor whether the volume group exists."""
+    for name, storage in storages.items():
+        base_name = str(storage.get("base") or "").partition(":")[0]
+        if (base := storages.get(base_name)) and base["type"] in ("iscsi", "nvmeof") and _offers_disks(base):
+            problem = (
+                f"the storage {base_name} also offers this LUN as a disk of guests, so Proxmox VE 9.3 creates no volume"
+                " group on it"
+            )
+            yield Finding(f"[{name}].base", problem, _HINT, warning=True)
+
+
 def _list_rivals(base: Item, storages: Mapping[str, Item]) -> Iterator[str]:
     """Also those that are disabled, or for other nodes."""
     for name, storage in sorted(storages.items()):

@@ -15,6 +15,7 @@ from ....module_utils.disks.datasets import declared as declared_datasets
 from ....module_utils.disks.datasets import properties
 from ....module_utils.disks.file_systems import CLASSES, CONSENTS, FileSystem, check
 from ....module_utils.disks.iscsi import declared as declared_logins
+from ....module_utils.resources import storage_bases
 from ....module_utils.resources.storage import Storage
 from ...common.findings import Place
 from ...disks import claims as disk_claims
@@ -102,6 +103,13 @@ def _defined(host: Host, group: shared_lvm.Group) -> Iterator[Finding]:
         yield group.finding("name", f"pve_storage_definitions has this storage with another {wrong[0]}", hint)
 
 
+def bases(inventory: Inventory) -> Iterator[Finding]:
+    for host in inventory:
+        if host.get("pve_storage_state") != "deleted":
+            for finding in storage_bases.warn_of_shared_bases(readable(host, Storage())):
+                yield replace(finding.inside("pve_storage_definitions"), host=host.name)
+
+
 def datasets(inventory: Inventory) -> Iterator[Finding]:
     yield from _datasets(list(inventory), "pve_storage_datasets")
     yield from _datasets(list(inventory.servers.values()), "pbs_server_datasets")
@@ -135,4 +143,4 @@ def iscsi_logins(inventory: Inventory) -> Iterator[Finding]:
         yield from (replace(finding.inside("pve_storage_iscsi_logins"), host=host.name) for finding in findings)
 
 
-RULES = (local_storages, shared_disks, consents, shared_groups, datasets, iscsi_logins)
+RULES = (local_storages, shared_disks, consents, shared_groups, bases, datasets, iscsi_logins)
