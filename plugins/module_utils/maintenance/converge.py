@@ -73,7 +73,13 @@ def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
     judge(module, services.check_drain())
     checks.patiently(module, HaMaintenance(api, machine.cli, node).until_calm)
     drain = Drain(
-        api, machine, params["guests"], others, retry_jobs=not module.check_mode, convoy=convoy.Convoy(params)
+        api,
+        machine,
+        params["guests"],
+        others,
+        retry_jobs=not module.check_mode,
+        is_temporary=params["temporary"],
+        convoy=convoy.Convoy(params),
     )
     hint = "remove their HA resources first" if drain.ha else "set quorum: false (pve_upgrade_quorum)"
     hint = f"Bring the other nodes back. If there are only two, {hint}"

@@ -26,9 +26,12 @@ _CONFINE = "Add an HA rule that keeps it on suitable nodes"
 
 
 class Departures:
-    """C(closed): nodes that take no guests. C(kept): the VMIDs of the guests that stay."""
+    """C(closed): nodes that take no guests. C(kept): the VMIDs of the guests that stay.
 
-    def __init__(self, guests: Guests, jobs: Readiness, closed: Collection[str]) -> None:
+    C(is_temporary): the same run is to bring the guests back, and repairs nothing by hand before that.
+    """
+
+    def __init__(self, guests: Guests, jobs: Readiness, closed: Collection[str], *, is_temporary: bool = False) -> None:
         self._guests, self._view, self._jobs = guests, guests.view, jobs
         self.steps: list[GuestChange] = []
         self.kept: list[int] = []
@@ -46,14 +49,15 @@ class Departures:
         for guest in running:
             if guest.sid not in managed:
                 self._place(guest)
-        self._check_networks()
+        # a drain that has begun has to be able to end
+        self._check_networks(must_return=is_temporary and guests.node not in self._view.maintenance)
         silent = [node.name for node in others if not node.has_metrics]
         if silent and list_refusals(self.findings):
             problem = f"pvestatd reports no metrics of {listed(silent)}, so nothing tells whether a guest fits there"
             self.findings.append(Finding("", problem, "Check 'journalctl -u pvestatd' there"))
 
-    def _check_networks(self) -> None:
-        """Name the nodes that the plan has passed over, and refuse to send away guests that could not return."""
+    def _check_networks(self, *, must_return: bool) -> None:
+        """Name the nodes that the plan has passed over, and this one if its guests could not return."""
         own = self._guests.node
         leaving = [step.guest for step in self.steps if step.action == "migrate"]
         is_replicated = any(self._view.list_job_targets(guest.vmid) for guest in leaving)
@@ -61,8 +65,7 @@ class Departures:
             for finding in check_addresses(self._view, node, is_replicated=is_replicated):
                 if node == own and leaving and not finding.warning:
                     problem = f"its guests could not return: {finding.problem}"
-                    # a drain that has begun has to be able to end
-                    self.findings.append(replace(finding, problem=problem, warning=own in self._view.maintenance))
+                    self.findings.append(replace(finding, problem=problem, warning=not must_return))
                 elif node != own and not any(finding.problem in other.problem for other in self.findings):
                     self.findings.append(replace(finding, warning=True))
 

@@ -51,6 +51,7 @@ class Drain:
         closed: Collection[str] = (),
         *,
         retry_jobs: bool = False,
+        is_temporary: bool = False,
         convoy: Convoy | None = None,
     ) -> None:
         self._convoy, self._view = convoy or Convoy({}), ClusterView(api, machine)
@@ -58,7 +59,8 @@ class Drain:
         self._guests, self._manager = Guests(self._view, node, rules), HaMaintenance(api, machine.cli, node)
         self.ha = bool(self._view.ha_resources)
         by_manager = self._view.list_drained_by_ha() if self.ha else []
-        plan = Departures(self._guests, Readiness(api, retry=retry_jobs), [*closed, *by_manager])
+        jobs = Readiness(api, retry=retry_jobs)
+        plan = Departures(self._guests, jobs, [*closed, *by_manager], is_temporary=is_temporary)
         self.steps, self.kept, self.findings = plan.steps, plan.kept, plan.findings
         if self.ha and self._view.ha_status.is_disarmed:
             # it would ignore the request for maintenance

@@ -25,6 +25,8 @@ _MOST_NODES = 64
 
 def check_addresses(view: ClusterView, node: str, *, is_replicated: bool = False) -> Iterator[Finding]:
     """The migration of a guest runs its replication job first, if that leads to the same node."""
+    if not view.is_online(node):
+        return
     try:
         networks = transfers.list_networks(view.options)
     except ApiError:
@@ -34,8 +36,8 @@ def check_addresses(view: ClusterView, node: str, *, is_replicated: bool = False
         if purpose == transfers.REPLICATION and not is_replicated:
             continue
         addresses, is_complete = _read_addresses(view, node)
-        inside = transfers.select_inside(addresses, network)
-        if not (inside or is_complete or _is_listed_by_api(view, network)):
+        inside = transfers.select_inside(addresses or (), network)
+        if addresses is None or not (inside or is_complete or _is_listed_by_api(view, network)):
             problem = f"cannot tell whether {node} has an address in the {purpose} network {network}"
             yield Finding("", problem, "The migration fails if it has none", warning=True)
         elif state := transfers.describe(purpose, network, inside):
@@ -44,20 +46,20 @@ def check_addresses(view: ClusterView, node: str, *, is_replicated: bool = False
 
 def _is_listed_by_api(view: ClusterView, network: str) -> bool:
     """The API knows no addresses from DHCP, SDN or included files. It then misses them on the other nodes, too."""
-    return any(transfers.select_inside(_list_configured(view, node), network) for node in view.online_nodes)
+    return any(transfers.select_inside(_list_configured(view, node) or (), network) for node in view.online_nodes)
 
 
-def _list_configured(view: ClusterView, node: str) -> list[str]:
-    """The API has one address of each family for each interface in /etc/network/interfaces."""
+def _list_configured(view: ClusterView, node: str) -> list[str] | None:
+    """The API has one address of each family for each interface in /etc/network/interfaces. None without an answer."""
     try:
         interfaces = view.read_interfaces(node).values()
     except ProxmoxError:
-        return []
+        return None
     return [get_text(row, key) for row in interfaces for key in ("address", "address6") if row.get(key)]
 
 
 @lru_cache(maxsize=_MOST_NODES)
-def _read_addresses(view: ClusterView, node: str) -> tuple[list[str], bool]:
+def _read_addresses(view: ClusterView, node: str) -> tuple[list[str] | None, bool]:
     """Return the addresses, and whether these are all. Like Proxmox, this asks the node's kernel over SSH."""
     if view.machine.has_proxmox and not view.is_remote:
         with contextlib.suppress(ProxmoxError, ValueError):

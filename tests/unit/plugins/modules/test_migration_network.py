@@ -9,13 +9,15 @@ import json
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.drain import Drain
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.transfer_addresses import check_addresses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view import answers
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view.cluster import ClusterView
 
 from ..module_utils.fake_api import started
 from .standin_cluster import Cluster
@@ -57,8 +59,8 @@ def migrate(cluster):
     return cluster.run(started(GuestMigrate), guests=[{"vmid": 110, "node": "pve2"}])
 
 
-def drain(cluster):
-    plan = Drain(Api(Client(cluster)), cluster.machine, {"*": "migrate"})
+def drain(cluster, **options):
+    plan = Drain(Api(Client(cluster)), cluster.machine, {"*": "migrate"}, **options)
     return [step.target for step in plan.steps], {str(finding): finding.warning for finding in plan.findings}
 
 
@@ -83,6 +85,24 @@ def test_without_ssh_the_api_tells_what_it_knows(cluster):
     cluster.write("../network/interfaces", "iface eno2 inet dhcp\n")
     (warning,) = migrate(cluster)["warnings"]
     assert "cannot tell whether pve2 has an address" in warning
+
+
+def test_a_node_that_hides_its_interfaces_is_not_said_to_lack_the_address(cluster, monkeypatch):
+    def read_interfaces(_view, node):
+        if node == "pve2":
+            raise ApiError("GET", "/nodes/pve2/network", 596, "Connection timed out")
+        return {"eno2": {"address": f"198.51.100.{node[-1]}"}}
+
+    del cluster.addresses["pve2"]
+    monkeypatch.setattr(ClusterView, "read_interfaces", read_interfaces)
+    (warning,) = migrate(cluster)["warnings"]
+    assert "cannot tell whether pve2 has an address" in warning
+
+
+def test_an_offline_node_is_not_asked_for_its_addresses(cluster, monkeypatch):
+    cluster.addresses["pve2"] = []
+    monkeypatch.setattr(ClusterView, "is_online", lambda _view, node: node != "pve2")
+    assert list(check_addresses(ClusterView(Api(Client(cluster))), "pve2")) == []
 
 
 def test_the_replication_network_only_counts_for_a_replicated_guest(cluster):
@@ -113,7 +133,14 @@ def test_a_drain_without_a_reachable_node_is_refused(cluster):
     assert (targets, list(findings.values())) == ([], [False])
 
 
-def test_a_drain_whose_guests_could_not_return_is_refused(cluster):
+def test_an_upgrade_whose_guests_could_not_return_is_refused(cluster):
     cluster.addresses["pve1"] = TWO
-    ((text, is_warning),) = drain(cluster)[1].items()
+    ((text, is_warning),) = drain(cluster, is_temporary=True)[1].items()
     assert text.startswith("its guests could not return: pve1 has 2 addresses") and not is_warning
+
+
+def test_a_node_that_has_lost_its_card_can_be_drained_for_the_repair(cluster):
+    cluster.addresses["pve1"] = []
+    targets, findings = drain(cluster)
+    ((text, is_warning),) = findings.items()
+    assert targets and text.startswith("its guests could not return: pve1 has no address") and is_warning

@@ -63,7 +63,7 @@ def check_route(route: CloneRoute) -> Iterator[Finding]:
     yield from _check_volumes(route)
     if route.target != route.source.node:
         yield from _check_departure(route)
-    if route.takes_detour and route.view.is_online(route.target):
+    if route.takes_detour:
         for finding in check_addresses(route.view, route.target):
             yield finding.inside("node")
     if route.storage or route.target != route.source.node:
