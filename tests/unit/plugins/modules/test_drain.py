@@ -20,6 +20,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.eve
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import converge, drain, ha
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import transfer_addresses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import move
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading import existing
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
@@ -421,3 +422,12 @@ def test_no_migration_begins_if_the_controller_goes_during_the_wait_for_replicat
     monkeypatch.setattr(move.runs, "await_idle", lambda *_: monkeypatch.setattr(reader, "abandoned", lambda: True))
     assert GONE in migrate(api, {"vmid": 120, "node": "pve3"}, restart=True)["msg"]
     assert api.writes == []
+
+
+@pytest.mark.parametrize("temporary", [True, False])
+def test_only_an_upgrade_needs_the_way_back(api, monkeypatch, temporary):
+    api.write("datacenter.cfg", "migration: secure,network=198.51.100.0/24\n")
+    addresses = {"pve1": [], "pve2": ["198.51.100.2"], "pve3": ["198.51.100.3"]}
+    monkeypatch.setattr(transfer_addresses, "_read_addresses", lambda _view, node: (addresses[node], True))
+    result = run(api, guests=FREE, temporary=temporary, check=True)
+    assert "its guests could not return" in str(result["problems" if temporary else "warnings"])
