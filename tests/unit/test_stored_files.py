@@ -659,8 +659,12 @@ def marks(sample):
     assert {name: machine.path(f"{MARKS}/{name}").exists() for name in _MARKED} == unfinished
     assert machine.lstat(configuration.PENDING + configuration.DAEMON_RELOAD.name)
     assert release.begun(machine) == "trixie"
-    disk = SimpleNamespace(name="sdc", facts={"serial": "S455NY0M"}, size=480103981056)
-    assert machine.read(boot_disk.MARK) == boot_disk._identity(disk)
+    disk = SimpleNamespace(name="sdc", facts={"serial": "S455NY0M"}, size=480103981056, empty=True, contents=[])
+    disk.is_named = "sdc".__eq__
+    old = boot_disk.BootDisk(disk, 3, 2)
+    assert old.begun(machine, disk)
+    for other in ({"is_named": "sdd".__eq__}, {"facts": {"serial": "S455NY0N"}}, {"size": 960197124096}):
+        assert not old.begun(machine, SimpleNamespace(**vars(disk) | other))
     monitor = quorum.Survivor(machine, "pve1", None)
     assert machine.read(monitor._mark) == "/var/lib/ceph/set-aside/mon-pve1-copy-20270109T161243"
 
