@@ -32,6 +32,11 @@
       loop: "{{ query('baremetal.proxmox.decided', 'after_network.tasks') }}"
       loop_control: {loop_var: __pve_hook}
 
+    - name: Fail if an interface waits for the VRF of an SDN zone
+      baremetal.proxmox.step: {name: network.complete}
+      run_once: true
+      when: __pve_site is undefined
+
     - name: Record the end of the run
       baremetal.proxmox.history_record:
       delegate_to: "{{ lookup('baremetal.proxmox.decided', 'members.speaker') }}"

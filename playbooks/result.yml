@@ -1,5 +1,5 @@
 ---
-# Ends site.yml with an error if a host is off or the cluster is ill. It fails only here, so that
+# Ends site.yml with an error if a host is off, an interface waits for SDN, or the cluster is ill. It fails only here, so that
 # an ill cluster does not hold up the phases after its verification.
 - name: Result
   hosts: "{{ pve_hosts | default('pve') }}"

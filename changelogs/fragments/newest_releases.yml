@@ -3,7 +3,8 @@ breaking_changes:
   - Network - ``comments`` and ``ovs_options`` of an interface cannot contain ``${`` or ``<%``, which ifupdown2 may run as Python code.
     Reword them.
 minor_changes:
-  - Network - interfaces take ``vrf`` and ``ip_forward``, and ``gather.yml`` reads them.
+  - Network - interfaces take ``vrf`` and ``ip_forward``, and ``gather.yml`` reads them. An interface in the VRF of a new SDN
+    zone, or of a new node's zone, gets its addresses in a second run.
   - Recovery - the run names the new NVMe host NQN or iSCSI initiator name of a reinstalled node, if one of its storages needs it.
   - replication_job - add ``skip_freeze_fs``.
   - storage - add ``on_volume_remove`` for LVM.

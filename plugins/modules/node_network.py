@@ -79,7 +79,7 @@ options:
         type: str
       vrf:
         description:
-          - VRF of the interface, which has to exist on the node. Its gateways and routes are then in that VRF.
+          - VRF of the interface, such as that of an SDN zone. Its gateways and routes are then in that VRF.
           - With O(state=merged), the present one is kept if you omit this option. An empty string removes it.
         type: str
         version_added: 0.8.0
@@ -232,6 +232,15 @@ options:
     description: Time limit for the confirmation in seconds. After that, the change is rolled back.
     type: int
     default: 60
+  awaited_vrfs:
+    description:
+      - VRFs that SDN has yet to create. If an interface is in one that the node lacks, it is not refused.
+      - Its addresses, gateways, routes and commands then stay as they are, and RV(held) names it. Check mode reports
+        a change.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.8.0
   variable:
     description: Name of the variable with O(config) for error messages.
     type: str
@@ -335,6 +344,11 @@ removed_addresses:
   returned: unless O(state=gathered)
   type: list
   elements: str
+  version_added: 0.8.0
+held:
+  description: The interfaces that wait for one of O(awaited_vrfs), each with that VRF.
+  returned: unless O(state=gathered)
+  type: dict
   version_added: 0.8.0
 mtus:
   description: The MTU of each address of the machine before the change.

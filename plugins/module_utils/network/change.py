@@ -23,7 +23,7 @@ from ..node.interfaces.file import parse
 from ..node.machine import Machine, require_root
 from . import cutoff, guest_ports, plain_debian
 from .in_use import InUse
-from .interfaces import removal
+from .interfaces import awaited_vrfs, removal
 from .interfaces.checks import check_interfaces
 from .interfaces.options import INTERFACE
 from .interfaces.plan import InterfacesPlan, dropped_options, gather_interfaces, items, lost_options, plan_interfaces
@@ -39,6 +39,7 @@ ARGUMENTS: dict[str, Any] = {
     "config": {"type": "list", "elements": "dict", "options": INTERFACE, "default": []},
     "state": {"type": "str", "choices": ["merged", "overridden", "gathered"], "default": "merged"},
     "confirm_timeout": {"type": "int", "default": 60},
+    "awaited_vrfs": {"type": "list", "elements": "str", "default": []},
     "variable": {"type": "str", "default": "config"},
     "host": {"type": "str"},
 }
@@ -71,6 +72,7 @@ class NetworkChange:
         )
         self.overridden = params["state"] == "overridden"
         self.timeout = params["confirm_timeout"]
+        self.awaited_vrfs = params.get("awaited_vrfs") or ()
         self.variable = params["variable"]
         self.host = params["host"] or "this machine"
         self.warnings: list[str] = []
@@ -103,6 +105,7 @@ class NetworkChange:
         before = self.node.interfaces()
         physical = {moved.get(name, name) for name, device in known.items() if device.physical}
         names = {moved.get(name, name) for name in known} | {name for one in known.values() for name in one.altnames}
+        config, held = self._hold_back(config, before, physical, names)
         planner = functools.partial(
             plan_interfaces,
             before,
@@ -134,8 +137,10 @@ class NetworkChange:
             additions = plain_debian.additions(self.node.machine, plan, {**known, **renames})
         files |= self._replacements(additions.links)
         result = {
-            "changed": changed,
+            # a plan has to show that the node differs from the list
+            "changed": changed or (check_mode and bool(held)),
             "due": changed,
+            "held": held,
             "missing_packages": missing,
             "diff": _diff(before, plan.text, files | self._replacements(additions.hooks)),
             "removed_addresses": sorted(self.in_use.find_removed(plan)) if changed else [],
@@ -146,9 +151,20 @@ class NetworkChange:
             additions.prepare(self.node.machine)
             result["transaction"] = self._start(plan, before, config, moved, files, known)
         installs = [Change("install", name) for name in missing]
-        return Declared(
-            result, *installs, wording.whole(result, "the network", [INTERRUPTS]), *self._removals(before, plan), *cuts
-        )
+        whole = [wording.whole(result, "the network", [INTERRUPTS])] if changed or not held else []
+        postponed = [Change("postpone", f"the addresses of {name} until SDN has created {held[name]}") for name in held]
+        return Declared(result, *installs, *whole, *self._removals(before, plan), *cuts, *postponed)
+
+    def _hold_back(
+        self, config: list[dict[str, Any]], text: str, physical: Collection[str], names: Collection[str]
+    ) -> tuple[list[dict[str, Any]], dict[str, str]]:
+        missing = [vrf for vrf in self.awaited_vrfs if vrf not in names and vrf not in parse(text).interfaces]
+        if not missing:
+            return config, {}
+        possible, held = awaited_vrfs.hold_back(config, gather_interfaces(text, physical)[0], missing)
+        for name, vrf in held.items():
+            self._warn(name, f"its addresses and routes wait for the VRF {vrf}", "Run again after SDN is applied")
+        return possible, held
 
     def _removals(self, before: str, plan: InterfacesPlan) -> list[Change]:
         old, new = parse(before).interfaces, parse(plan.text).interfaces

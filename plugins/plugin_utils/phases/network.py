@@ -12,7 +12,7 @@ from ...module_utils.core.effects import Change
 from ...module_utils.network.interfaces.address_checks import addresses
 from ..host.findings import foreign_member
 from ..network.pings import Peer, required_pings
-from . import gate, own_address
+from . import gate, own_address, zone_vrfs
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 
@@ -65,6 +65,8 @@ def config(host: Host, names: Variables) -> list[Data]:
 def options(host: Host, names: Variables = OF_NODE) -> Work:
     if items := config(host, names):
         given = host.values.pick(state=names.state, confirm_timeout="pve_network_confirm_timeout")
+        if names is OF_NODE and (awaited := zone_vrfs.list_awaited(host)):
+            given["awaited_vrfs"] = awaited
         yield Call({"config": items, **given, "variable": names.interfaces, "host": host.name})
 
 
@@ -80,7 +82,12 @@ def in_turn(host: Host) -> bool:
 
 def _peer(host: Host, names: Variables) -> Peer:
     mtus = host.result(_SURVEY).get("mtus", {})
-    return Peer(host.values[names.interfaces], host.node["addresses"], mtus, _member(host))
+    held = zone_vrfs.get_held(host)
+    interfaces = [
+        {**item, "addresses": [], "gateway": None, "gateway6": None} if item["name"] in held else item
+        for item in host.values[names.interfaces]
+    ]
+    return Peer(interfaces, host.node["addresses"], mtus, _member(host))
 
 
 @PHASE.decision
@@ -96,7 +103,9 @@ def pings(host: Host, names: Variables = OF_NODE) -> list[Data]:
         one_by_one=_member(host),
         gateways=values["pve_network_confirm_gateways"],
     )
-    return [*map(asdict, found), *values["pve_network_confirm_pings"]]
+    held = zone_vrfs.get_held(host)
+    given = [ping for ping in values["pve_network_confirm_pings"] if ping.get("interface") not in held]
+    return [*map(asdict, found), *given]
 
 
 @PHASE.step("node_network", reads=True)
@@ -200,3 +209,9 @@ def late_address(host: Host) -> Work:
         listed = [str(one.ip) for item in host.values[OF_NODE.interfaces] for one in addresses(item)]
         if own_address.get_wanted(host) in listed:
             yield own_address.call(host)
+
+
+@PHASE.step(reads=True, run_by="playbooks/network.yml")
+def complete(host: Host) -> Work:
+    """site.yml only fails at its end, when SDN has been applied."""
+    return zone_vrfs.list_unfinished(host)

@@ -56,6 +56,7 @@ ORDER = (
     "network.unlock",
     "network.late_address",
     "after_network.tasks",
+    "network.complete",
     "before_host.tasks",
     "host.read",
     "host.check",

@@ -50,6 +50,7 @@ from . import (
     verify_disks,
     verify_servers,
     verify_settings,
+    zone_vrfs,
 )
 from .context import SEEN, Data, Host, cached, node_of
 from .model import Call, Phase, Problem, Work
@@ -378,6 +379,7 @@ def result(host: Host) -> Work:
             failures = [one for one in failures if one != offline]
             text = f"{text} {offline.partition('. ')[2]}".strip()
         yield Problem(text)
+    yield from zone_vrfs.list_unfinished(host)
     yield from map(Problem, failures)
     if failures:
         yield from map(Problem, _how_to_accept(found.get("ids", ())))

@@ -331,7 +331,9 @@ def _vrfs(by_name: Mapping[str, Any], known: Collection[str] | None) -> Iterator
         if vrf in by_name:
             yield Finding(f"[{name}].vrf", f"{vrf} is of type {terms.type_of(by_name[vrf])}, expected a VRF")
         elif vrf and known is not None and vrf not in known:
-            hint = "Leave this interface out until the node has that VRF, for example from its SDN zone"
+            hint = (
+                "Correct the name, or create the VRF first. That of an SDN zone is vrf_ZONE, on the nodes of that zone"
+            )
             yield Finding(f"[{name}].vrf", f"no VRF `{vrf}`{did_you_mean(vrf, sorted(known))}", hint)
 
 

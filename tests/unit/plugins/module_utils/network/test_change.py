@@ -409,3 +409,47 @@ def test_no_change_is_scheduled_without_a_controller(world: World, monkeypatch: 
     with pytest.raises(errors.ProxmoxError, match="Ansible is no longer connected"):
         world.change([BRIDGE])
     assert "systemd-run" not in [call[0] for call in world.cli.calls]
+
+
+UPLINK = {"name": "ens19.100", "addresses": ["198.51.100.2/30"], "gateway": "198.51.100.1", "vrf": "vrf_office"}
+AWAITED = {"awaited_vrfs": ["vrf_office"], "check_mode": True}
+
+
+@pytest.mark.parametrize("state", ["merged", "overridden"])
+def test_an_interface_gets_no_address_before_sdn_has_created_its_vrf(world, state):
+    config = [BRIDGE, UPLINK | {"post_up": ["ip vrf exec vrf_office true"]}]
+    config.append({"name": "ens19.100:1", "addresses": ["198.51.100.6/30"]})
+    first = world.change(config, state=state, **AWAITED)
+    text = first["diff"][0]["after"]
+    assert first["held"] == {"ens19.100": "vrf_office", "ens19.100:1": "vrf_office"}
+    assert "192.0.2.11" in text and "iface ens19.100 inet manual" in text
+    assert "198.51.100" not in text and "vrf" not in text
+
+    world.write("etc/network/interfaces", text)
+    waiting = world.change(config, state=state, **AWAITED)
+    assert (waiting["changed"], waiting["due"]) == (True, False)
+    assert [change.action for change in waiting.changes] == ["postpone"] * 2
+    assert not world.change(config, state=state, awaited_vrfs=["vrf_office"])["changed"]
+
+    vrf = {
+        "ifname": "vrf_office",
+        "link_type": "ether",
+        "address": "52:54:00:00:00:01",
+        "linkinfo": {"info_kind": "vrf"},
+    }
+    world.cli.answers["ip -json -details address show"] = (0, json.dumps([*LINKS, vrf]))
+    second = world.change(config, state=state, **AWAITED)
+    assert second["held"] == {} and "\tvrf vrf_office\n" in second["diff"][0]["after"]
+
+
+@pytest.mark.parametrize("state", ["merged", "overridden"])
+def test_an_interface_keeps_its_address_while_it_waits_for_its_vrf(world, state):
+    text = world.change([BRIDGE], state=state, check_mode=True)["diff"][0]["after"]
+    world.write("etc/network/interfaces", text)
+    result = world.change([BRIDGE | {"vrf": "vrf_office", "addresses": ["198.51.100.2/30"]}], state=state, **AWAITED)
+    assert (result["held"], result["diff"]) == ({"vmbr0": "vrf_office"}, [])
+
+
+def test_a_vrf_that_is_not_awaited_is_refused(world):
+    (finding,) = world.findings([UPLINK | {"vrf": "vrf_ofice"}], **AWAITED)
+    assert "no VRF `vrf_ofice`" in finding
