@@ -4,7 +4,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import machine
 
@@ -18,3 +21,9 @@ class DirectCalls(TimedCalls):
 def pmxcfs_calls(monkeypatch: pytest.MonkeyPatch) -> None:
     """A directory cannot hang, and a fork of pytest takes longer than most tests. test_machine.py keeps the fork."""
     monkeypatch.setattr(machine, "SharedCalls", DirectCalls)
+
+
+@pytest.fixture
+def lose_controller(monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
+    """Once it is called, nobody reads the result of a module any more."""
+    return lambda: monkeypatch.setattr(reader, "abandoned", lambda: True)

@@ -353,3 +353,12 @@ def test_an_empty_disk_that_a_configuration_names_is_only_read(tmp_path, monkeyp
     link.symlink_to("../../sdb")
     path.write_text(f"{line}\n")
     assert [one.method for one in targets(tmp_path, monkeypatch)] == ["read"]
+
+
+def test_no_link_is_cut_without_a_controller(tmp_path, monkeypatch, lose_controller):
+    monkeypatch.setattr(probes, "_BASELINE_SECONDS", 0)
+    node = Node(tmp_path)
+    lose_controller()
+    with pytest.raises(ProxmoxError, match="no longer connected"):
+        link_faults.test(node.machine, link_faults.of_member(node.machine, "ens19"), {"cluster": lambda: True}, 3)
+    assert node.commands == []

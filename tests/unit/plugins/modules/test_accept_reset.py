@@ -147,3 +147,8 @@ def test_what_is_not_watched(site, arguments, why):
 @pytest.mark.parametrize("step", ["begin", "collect"])
 def test_no_watch_in_check_mode(site, step):
     assert not watch(site, step, check=True)["failed"] and not site.machine.path(background.DIRECTORY).exists()
+
+
+def test_no_reset_without_a_controller(site, monkeypatch, lose_controller):
+    lose_controller()
+    assert "no longer connected" in fault(site, monkeypatch)["msg"]

@@ -302,3 +302,10 @@ def test_a_malformed_mac_address_is_refused(run):
 def test_an_odd_password_is_not_shown(run, password):
     result = run(password=password)
     assert "login" in result["msg"] and "canary" not in str(result)
+
+
+def test_no_power_is_cut_without_a_controller(run, bmc, machine, lose_controller):
+    machine.running = True
+    lose_controller()
+    assert "no longer connected" in run(power="off")["msg"]
+    assert (bmc.writes, machine.running) == ([], True)

@@ -229,3 +229,11 @@ def test_a_removal_that_was_cut_off(world: World, kind: str) -> None:
     assert (result["actions"], world.cli.done) == (["forget"], [f"systemctl disable {unit}", f"systemctl stop {unit}"])
     assert asked(world) == [f"auth del entity={kind}.pve1"]
     assert "mds.pve1" not in world.conf()
+
+
+@kinds
+def test_no_removal_without_a_controller(world, kind, lose_controller):
+    whole(world, kind, "pve1", "pve2", ranks=1)
+    removes(world, kind, "pve2", ranks=1)
+    lose_controller()
+    assert "no longer connected" in world.run(MODULES[kind], {"state": "absent"})["msg"] and world.quiet()

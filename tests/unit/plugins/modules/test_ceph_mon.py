@@ -385,3 +385,10 @@ def test_without_a_ceph(world: World) -> None:
 
 def test_a_name_that_cannot_be(world: World) -> None:
     assert "found 'a/b'" in world.run(CephMon, {"name": "a/b"})["msg"]
+
+
+def test_no_monitor_is_changed_without_a_controller(world, lose_controller):
+    world.initialize()
+    creates(world)
+    lose_controller()
+    assert "no longer connected" in world.run(CephMon)["msg"] and world.quiet()

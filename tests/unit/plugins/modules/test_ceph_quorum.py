@@ -195,3 +195,8 @@ def test_machine_that_refuses_the_connection_lives(monkeypatch, error, answers):
 
     monkeypatch.setattr(socket, "create_connection", connect)
     assert quorum.answers("192.0.2.3") is answers
+
+
+def test_no_monitor_is_stopped_without_a_controller(world, lose_controller):
+    lose_controller()
+    assert "no longer connected" in run(world)["msg"] and world.cli.done == []

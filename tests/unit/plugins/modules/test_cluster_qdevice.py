@@ -103,3 +103,8 @@ def test_daemon_that_never_starts_is_named(world: World, monkeypatch: Any) -> No
 def test_other_failure_of_the_setup_starts_nothing(world: World, monkeypatch: Any) -> None:
     refused = Call(SETUP, rc=255, stdout="command 'ssh-copy-id' failed: exit code 1")
     assert "ssh-copy-id" in converge(monkeypatch, world, refused, address=ADDRESS)["msg"]
+
+
+def test_no_qdevice_is_set_up_without_a_controller(world, monkeypatch, lose_controller):
+    lose_controller()
+    assert "no longer connected" in converge(monkeypatch, world, address=ADDRESS)["msg"]

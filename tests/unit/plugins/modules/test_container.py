@@ -13,6 +13,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.apply import update
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.slots import merged, read_size
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import FILES, TEMPLATE
@@ -360,3 +361,13 @@ def test_a_run_whose_ansible_is_gone_leaves_the_rest_to_the_next_one(api: StandI
 def test_size_zero_needs_no_unit(api: StandIn, zero: Any) -> None:
     api.module(Container, config=[{**DNS, "rootfs": {"storage": "tank", "size": zero}}])
     assert calls(api)[0][2]["rootfs"] == "tank:0"
+
+
+@pytest.mark.parametrize("change", [{"timezone": "host"}, {"running": False}, {"lxc": ["lxc.cap.drop: sys_time"]}])
+def test_no_further_step_of_an_update_without_a_controller(api, monkeypatch, change, lose_controller):
+    run(api, {**DNS, "running": True})
+    write = update._write_settings
+    monkeypatch.setattr(update, "_write_settings", lambda *arguments: (write(*arguments), lose_controller()))
+    assert "no longer connected" in api.module(Container, config=[{"vmid": "120", "restart": True, **change}])["msg"]
+    assert not [path for _method, path, _given in calls(api) if "/status/" in path]
+    assert "sys_time" not in api.read("nodes/pve1/lxc/120.conf")

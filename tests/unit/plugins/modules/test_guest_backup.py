@@ -181,3 +181,8 @@ def test_drill_and_restore_take_plain_vmids(site):
     site.saved(110)
     assert [one["vmid"] for one in site.drill(110, check=True)["changes"]] == [110]
     assert [one["vmid"] for one in site.restore(110, allow_replace=["110 web"], check=True)["changes"]] == [110]
+
+
+def test_no_backup_begins_without_a_controller(site, lose_controller):
+    lose_controller()
+    assert "no longer connected" in site.backup(110, max_age="1h")["msg"] and site.writes == []

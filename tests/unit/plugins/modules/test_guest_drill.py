@@ -220,3 +220,9 @@ def test_silent_agent_only_means_a_failed_boot_if_the_guest_has_one(site, has_ag
         site.disk(110).write_bytes(site.data)
     site.call("POST", "/nodes/pve1/qemu/110/status/start")
     assert site.drill(110)["drills"][0]["error"].startswith(verdict)
+
+
+def test_no_drill_begins_without_a_controller(site, lose_controller):
+    site.saved(110)
+    lose_controller()
+    assert "no longer connected" in site.drill(110)["msg"] and site.writes == []

@@ -363,3 +363,13 @@ def test_a_guest_that_is_left_to_ha_has_the_age_of_its_replica(site):
     assert "is left to HA. On pve1, it goes on from the replica of" in site.preview()[101]["text"]
     (guest,) = site.recover()["guests"]
     assert "It is on pve1 now, from the replica of" in guest["text"] and guest["time"] == site.replicated["101-0"]
+
+
+def test_no_guest_is_given_up_without_a_controller(site, monkeypatch, lose_controller):
+    site.write("nodes/pve3/qemu-server/104.conf", "name: notes\nscsi0: own:vm-104-disk-0\n", volumes=False)
+    site.write("storage.cfg", site.read("storage.cfg") + "\nzfspool: own\n\tpool own\n\tnodes pve3\n")
+    site.kill("pve3")
+    remove = node_removal.NodeRemoval.run
+    monkeypatch.setattr(node_removal.NodeRemoval, "run", lambda *arguments: (lose_controller(), remove(*arguments))[1])
+    assert "no longer connected" in site.recover(remove=["pve3"])["msg"]
+    assert "name: notes" in site.read("nodes/pve3/qemu-server/104.conf")

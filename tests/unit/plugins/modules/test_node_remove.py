@@ -380,3 +380,9 @@ def test_guest_gets_no_disk_of_the_surviving_node(api, line, refused):
     api.write("nodes/pve3/qemu-server/130.conf", f"name: shop\n{line}\n")
     result = run(api, recover=[130])
     assert ("would be another disk" in result.get("msg", ""), api.writes == []) == (refused, refused)
+
+
+def test_no_node_is_removed_without_a_controller(api, lose_controller):
+    lose_controller()
+    assert "no longer connected" in run(api, recover=[130])["msg"]
+    assert api.writes == [] and api.read("nodes/pve3/qemu-server/130.conf")

@@ -167,3 +167,14 @@ def test_an_offline_node_or_one_of_several_routers_is_a_warning(node, online, pe
     node.module(verify=True)
     (warning,) = node.warnings
     assert "the BGP session with 10.7.0.9 is down (Connect)" in warning
+
+
+def test_no_nat_rule_is_removed_without_a_controller(node, lose_controller):
+    node.rules = [RULE]
+    node.put(INTERFACES, BRIDGE + HOOK)
+    node.converge()
+    node.put(INTERFACES, BRIDGE)
+    lose_controller()
+    with pytest.raises(ProxmoxError, match="no longer connected"):
+        node.module()
+    assert node.rules == [RULE]

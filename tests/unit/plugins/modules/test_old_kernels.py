@@ -129,3 +129,9 @@ def test_forecast_is_what_happens_after_the_upgrade_and_its_reboot(mirror, machi
     assert remove()["removed"] == forecast
     assert installed_kernels(machine) == {"6.14", "6.14.11-4", "6.17", "6.17.13-2", "6.17.14-1"}
     assert not call(machine, versions=versions)["changed"]
+
+
+def test_no_kernel_is_removed_without_a_controller(machine, remove, lose_controller):
+    before = machine.versions()
+    lose_controller()
+    assert "no longer connected" in remove()["msg"] and machine.versions() == before

@@ -157,3 +157,8 @@ def test_names_may_have_an_architecture_a_version_or_a_suite(machine: Machine, m
     names = ["g++:amd64", "jq=1:1.7~rc1-2+b1", "tree/trixie-backports"]
     result = run(machine, monkeypatch, query("g++:amd64 jq tree"), name=names, _ansible_check_mode=True)
     assert result["installed"] == names
+
+
+def test_nothing_is_installed_without_a_controller(machine, monkeypatch, lose_controller):
+    calls = [Call(DPKG), query("postfix"), Call(UPDATE, effect=lose_controller)]
+    assert "no longer connected" in run(machine, monkeypatch, *calls, name=["postfix"])["msg"]

@@ -662,3 +662,10 @@ def test_a_lock_that_another_user_holds_does_not_stop_it(world: World) -> None:
 @pytest.mark.parametrize("lock", [OUR_LOCK, osd_lock.LOCK, change.LOCK])
 def test_our_locks_are_where_only_root_creates_files(lock: str) -> None:
     assert os.path.dirname(lock) == "/run"
+
+
+def test_no_join_begins_without_a_controller(world, lose_controller):
+    lose_controller()
+    with pytest.raises(ProxmoxError, match="no longer connected"):
+        run(world, peer(conf(1, 1)), links={0: "10.98.0.12"})
+    assert not world.marked
