@@ -116,6 +116,11 @@ node:
     fqdn:
       description: Fully qualified host name. With V(host).
       type: str
+    certificate_names:
+      description: Names and addresses in the node's certificate from the cluster's CA, if it has one. With V(cluster).
+      type: list
+      elements: str
+      version_added: 0.8.0
     resolves_to:
       description: Addresses that the machine's own host name resolves to. With V(host).
       type: list
@@ -597,6 +602,8 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
         node["memory"] = _memory(machine, [vmid for vmid, where in local.guests.items() if where == machine.hostname])
         if "cluster" in asked:
             node["cluster"] = cluster_info(local, *corosync_status(machine))
+            if local.certificate_time is not None:
+                node["certificate_names"] = machine.list_certificate_names()
             if rejoining := losses.list_rejoining(machine):
                 node["cluster"]["rejoining"] = rejoining
             if root_keys := list_root_keys(machine, local.members):

@@ -13,8 +13,7 @@ Three things keep the address that the node's name once resolved to:
 
 from __future__ import annotations
 
-import contextlib
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import Any
 
 from ..api.connection import Api
@@ -27,7 +26,7 @@ from ..gate import checks
 from ..gate.arming import Arming
 from ..lease import lock
 from ..lease.record import Record
-from ..node import commands, hosts_file, pem
+from ..node import commands, hosts_file
 from ..node.files import write
 from ..node.hosts_file import HOSTS, Address, parse_address
 from ..node.machine import Machine, resolve
@@ -76,6 +75,7 @@ class Move:
                 resolved = self._require_resolved()
                 if restarts:
                     self._restart(resolved)
+                self._resume_ha()
                 if renews:
                     self.machine.cli.run(commands.PVECM_UPDATECERTS, force=True)
                 self.machine.cli.run(
@@ -104,8 +104,7 @@ class Move:
         return used if stays else str(self.address)
 
     def _is_certified(self, address: str) -> bool:
-        text = self.machine.read(f"/etc/pve/nodes/{self.node}/pve-ssl.pem") or ""
-        return parse_address(address) in map(parse_address, pem.list_names(text, self.machine.cli.run))
+        return parse_address(address) in map(parse_address, self.machine.list_certificate_names())
 
     def _require_quorum(self) -> None:
         local = await_quorum(self.machine, min(self.patience, _QUORUM_SECONDS))
@@ -130,17 +129,14 @@ class Move:
             local = read_membership(self.machine)
             return local.online and self._read_announced() == wanted, "see 'journalctl -u pve-cluster'"
 
-        with self._without_watchdog():
-            self.machine.cli.run(commands.SYSTEMCTL, verb="restart", units=["pve-cluster"])
-            Deadline(self.patience).until(f"{self.node} to be in the cluster as {wanted}", is_back, interval=1)
+        # HA would fence the node if pmxcfs stayed away
+        Arming(self.connect(), Record(self.machine)).disarm_own_node(Deadline(self.patience))
+        self.machine.cli.run(commands.SYSTEMCTL, verb="restart", units=["pve-cluster"])
+        Deadline(self.patience).until(f"{self.node} to be in the cluster as {wanted}", is_back, interval=1)
 
-    @contextlib.contextmanager
-    def _without_watchdog(self) -> Iterator[None]:
-        """HA would fence the node if pmxcfs stayed away. After a failure, it stays stopped here until the next run."""
+    def _resume_ha(self) -> None:
+        """Also after a call that has failed. What a step of the gate has stopped is left to that step."""
         record = Record(self.machine)
-        arming = Arming(self.connect(), record)
-        was_armed = record.read().ha is None
-        arming.disarm_own_node(Deadline(self.patience))
-        yield
-        if was_armed:
-            arming.arm(Deadline(self.patience))
+        done = record.read().ha
+        if done and not done.run and {node for node, _service in done.services} == {self.node}:
+            Arming(self.connect(), record).arm(Deadline(self.patience))

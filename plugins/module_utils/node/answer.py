@@ -354,6 +354,7 @@ class NodeInfo(TypedDict, total=False):
     python: dict[str, bool]
     fqdn: str
     resolves_to: list[str]
+    certificate_names: list[str]
     localhost: bool
     addresses: list[str]
     unfinished: UnfinishedInfo

@@ -31,6 +31,11 @@ def fingerprint(pem: str) -> str | None:
     return der_fingerprint(ssl.PEM_cert_to_DER_cert(match[0])) if match else None
 
 
+def parse_names(description: str) -> list[str]:
+    """The alternative names and addresses in what openssl x509 prints."""
+    return re.findall(r"(?:DNS|IP Address):([^,\s]+)", description)
+
+
 def der_fingerprint(der: bytes) -> str:
     return hashlib.sha256(der).digest().hex(":").upper()
 

@@ -21,7 +21,7 @@ from typing import Any, TypeVar
 from ..core.errors import CliError, InputError, NotInstalled, ProxmoxError
 from ..core.timed_calls import SharedCalls
 from . import commands
-from .certificates import fingerprint, served_file
+from .certificates import fingerprint, parse_names, served_file
 
 # {unit: process}, for machines without systemd as init
 SERVICES = {
@@ -325,6 +325,11 @@ class Machine:
             for unit in block.get("Names", block.get("Id", "")).split()
         }
         return {name: units.get(name, ("missing", False)) for name in names}
+
+    def list_certificate_names(self) -> list[str]:
+        """Those of the node's certificate from the cluster's CA. Empty if it has none."""
+        text = self.read(f"/etc/pve/nodes/{self.hostname}/pve-ssl.pem")
+        return parse_names(self.cli.run(commands.OPENSSL_X509, secret=text).stdout) if text else []
 
     def certificate(self, node: str) -> str | None:
         """SHA-256 fingerprint of the certificate that pveproxy uses on a node."""

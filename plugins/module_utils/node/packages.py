@@ -67,6 +67,8 @@ _FORMS = {
     "answers": (r" *\S+\s+\S+\s+\S.*\n?", "PACKAGE QUESTION TYPE VALUE"),
 }
 _LOCKED = re.compile(r"^.*(?: locked by |Could not get lock).*$", re.MULTILINE)
+# dpkg goes on with the other packages, so the cause is far from the end of the output
+_DPKG_PROBLEM = re.compile(r"^dpkg: error processing (?:archive|package) (\S+) .*\n\s+(.*\S)", re.MULTILINE)
 _PROBLEM = re.compile(r"^E: (.+)$", re.MULTILINE)
 _SOURCE_PROBLEM = re.compile(r"^[EW]: (?!Some index files)(.+)$", re.MULTILINE)
 _ENTERPRISE = "//enterprise.proxmox.com/"
@@ -141,7 +143,8 @@ class Apt:
 
 
 def _failure(problem: str, output: Output) -> ProxmoxError:
-    reasons = "; ".join(dict.fromkeys(_PROBLEM.findall(output.stdout))) or f"exit code {output.rc}"
+    of_dpkg = [f"{name.rpartition('/')[2]}: {cause}" for name, cause in _DPKG_PROBLEM.findall(output.stdout)]
+    reasons = "; ".join(dict.fromkeys([*of_dpkg[:3], *_PROBLEM.findall(output.stdout)])) or f"exit code {output.rc}"
     return ProxmoxError(f"apt {problem}: {reasons}", stderr=output.stdout[-4000:])
 
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..core.errors import InputError
-from .certificates import fingerprint
+from .certificates import fingerprint, parse_names
 from .commands import OPENSSL_PKEY, OPENSSL_X509, Cli
 
 _BLOCK = re.compile(r"-----BEGIN ([A-Z0-9 ]+)-----.*?-----END \1-----", re.DOTALL)
@@ -70,11 +70,6 @@ def read_pair(certificate: str, key: str, now: float, run: Callable[..., Any] | 
     return KeyPair(tuple(chain), secret)
 
 
-def list_names(certificate: str, run: Callable[..., Any]) -> list[str]:
-    """The alternative names and addresses of the first certificate. Empty if there is none."""
-    return [name for block in blocks(certificate, "CERTIFICATE")[:1] for name in _read_certificate(block, 0, run).names]
-
-
 def _read_certificate(block: str, number: int, run: Callable[..., Any]) -> Certificate:
     done = run(OPENSSL_X509, secret=f"{block}\n")
     known = dict(re.findall(r"^(subject|issuer|notBefore|notAfter)=(.*)$", done.stdout, re.MULTILINE))
@@ -90,7 +85,7 @@ def _read_certificate(block: str, number: int, run: Callable[..., Any]) -> Certi
         issuer=known["issuer"].strip(),
         notbefore=ssl.cert_time_to_seconds(known["notBefore"]),
         notafter=ssl.cert_time_to_seconds(known["notAfter"]),
-        names=tuple(re.findall(r"(?:DNS|IP Address):([^,\s]+)", done.stdout)),
+        names=tuple(parse_names(done.stdout)),
         public=public[0],
     )
 

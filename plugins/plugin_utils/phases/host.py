@@ -114,7 +114,8 @@ def read(host: Host) -> Work:
 @PHASE.step()
 def check(host: Host) -> Work:
     installed = host.node["proxmox"]["installed"]
-    return PVE.problems(host, cluster_name=host.values["pve_host_cluster_name"], installed=installed)
+    yield from PVE.problems(host, cluster_name=host.values["pve_host_cluster_name"], installed=installed)
+    yield from own_address.check_links(host)
 
 
 @PHASE.step("node_settings")
@@ -124,8 +125,7 @@ def name(host: Host) -> Work:
 
 @PHASE.step("node_address")
 def address(host: Host) -> Work:
-    if own_address.is_outdated(host):
-        yield own_address.call(host)
+    return own_address.catch_up(host)
 
 
 @PHASE.step("packages")

@@ -9,7 +9,6 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 
 from ...module_utils.core.effects import Change
-from ...module_utils.network.interfaces.address_checks import addresses
 from ..host.findings import foreign_member
 from ..network.pings import Peer, required_pings
 from . import gate, own_address, zone_vrfs
@@ -152,15 +151,15 @@ def remains(host: Host) -> Work:
         yield Call({"networking": True}, ())
 
 
-def _loses_own_address(host: Host) -> bool:
-    return due(host) and own_address.is_losing(host, host.result(_SURVEY).get("removed_addresses", ()))
+def _leave_address(host: Host) -> Work:
+    return own_address.leave(host, host.result(_SURVEY).get("removed_addresses", ()))
 
 
 @PHASE.step("node_address", part_of="network.change")
 def address(host: Host) -> Work:
     """The other nodes change over while both addresses answer. The plan shows this with the phase host."""
-    if _loses_own_address(host) and own_address.get_wanted(host) in host.node["addresses"]:
-        yield own_address.call(host)
+    if due(host) and own_address.get_wanted(host) in host.node["addresses"]:
+        yield from _leave_address(host)
 
 
 @PHASE.step("cluster_gate", part_of="network.change")
@@ -205,10 +204,8 @@ def unlock(host: Host) -> Work:
 @PHASE.step("node_address", part_of="network.change")
 def late_address(host: Host) -> Work:
     """The new address has come with the same change that took the old one."""
-    if _loses_own_address(host) and own_address.get_wanted(host) not in host.node["addresses"]:
-        listed = [str(one.ip) for item in host.values[OF_NODE.interfaces] for one in addresses(item)]
-        if own_address.get_wanted(host) in listed:
-            yield own_address.call(host)
+    if due(host) and own_address.get_wanted(host) not in host.node["addresses"] and own_address.is_listed(host):
+        yield from _leave_address(host)
 
 
 @PHASE.step(reads=True, run_by="playbooks/network.yml")

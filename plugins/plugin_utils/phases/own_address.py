@@ -6,13 +6,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 
 from ...module_utils.core.effects import Change
-from ...module_utils.node.hosts_file import parse_address
+from ...module_utils.network.interfaces.address_checks import addresses
+from ...module_utils.node.hosts_file import is_loopback, parse_address
 from .context import Host
 from .debian import PVE
-from .model import Call
+from .model import Call, Problem, Work
 
 
 def get_wanted(host: Host) -> str:
@@ -28,27 +29,68 @@ def get_announced(host: Host) -> str:
     return "".join(one["address"] or "" for one in own)
 
 
-def is_outdated(host: Host) -> bool:
-    """A node without quorum moves in a later run, so that this one can repair the cluster."""
+def is_listed(host: Host) -> bool:
+    """Whether the inventory gives the wanted address to an interface."""
+    return get_wanted(host) in [
+        str(one.ip) for item in host.values["pve_network_interfaces"] for one in addresses(item)
+    ]
+
+
+def _find_kept(host: Host) -> str:
+    """The address that Proxmox VE uses, if the node has it and its name resolves to it."""
+    node = host.node
+    used = get_announced(host) or next((one for one in node["resolves_to"] if not is_loopback(one)), "")
+    return used if used in node["resolves_to"] and used in node["addresses"] else ""
+
+
+def _list_changes(host: Host, used: str) -> Iterator[Change]:
+    announced, certified = get_announced(host), host.node.get("certificate_names")
+    if announced not in ("", used):
+        yield Change("restart", "pve-cluster", old={"address": announced}, new={"address": used})
+    if certified and parse_address(used) not in map(parse_address, certified):
+        yield Change("renew", "the node's certificate")
+
+
+def _call(host: Host) -> Call:
+    """If the name has both families, Proxmox VE may stay with the other one."""
+    wanted, kept = get_wanted(host), _find_kept(host)
+    used = kept if kept and (":" in kept) != (":" in wanted) else wanted
+    return Call({"fqdn": PVE.fqdn(host), "address": wanted}, list(_list_changes(host, used)))
+
+
+def catch_up(host: Host) -> Work:
+    """A node without quorum does so in a later run, so that this one can repair the cluster."""
     wanted, node = get_wanted(host), host.node
-    if not wanted or wanted not in node["addresses"] or not node["cluster"]["writable"]:
-        return False
-    announced = get_announced(host)
-    is_usable = announced in node["resolves_to"] and announced in node["addresses"]
-    return wanted not in node["resolves_to"] or bool(announced and not is_usable)
+    is_present = wanted and (wanted in node["addresses"] or (host.run.planning and is_listed(host)))
+    if not (is_present and node["cluster"]["writable"]):
+        return
+    # a name may have several addresses
+    kept = _find_kept(host)
+    is_settled = wanted in node["resolves_to"] and kept and not any(_list_changes(host, kept))
+    if not is_settled and (call := _call(host)).changes:
+        yield call
 
 
-def is_losing(host: Host, removed: Collection[str]) -> bool:
-    """Whether a change of the network takes the node's present address, and leaves the wanted one."""
+def leave(host: Host, removed: Collection[str]) -> Work:
+    """For a change of the network that takes the node's present address, and leaves the wanted one."""
     wanted = get_wanted(host)
     if not wanted or wanted in removed or not host.node["cluster"]["writable"]:
-        return False
-    return any(one in removed for one in [get_announced(host), *host.node["resolves_to"]])
+        return
+    if any(one in removed for one in [get_announced(host), *host.node["resolves_to"]]):
+        yield _call(host)
 
 
-def call(host: Host) -> Call:
-    wanted, announced = get_wanted(host), get_announced(host)
-    changes = (
-        [Change("restart", "pve-cluster", old={"address": announced}, new={"address": wanted})] if announced else []
-    )
-    return Call({"fqdn": PVE.fqdn(host), "address": wanted}, [*changes, Change("renew", "the node's certificate")])
+def check_links(host: Host) -> Work:
+    """Only this node would follow its name to the new address, and would be alone after its next boot."""
+    wanted, node = get_wanted(host), host.node
+    present = [one for one in node["resolves_to"] if one in node["addresses"] and not is_loopback(one)]
+    if not (wanted and present) or wanted in present:
+        return
+    name = node["hostname"].lower()
+    for member in node["cluster"]["nodes"]:
+        for number, link in member["links"].items():
+            if link.partition(".")[0].lower() == name and len(node["cluster"]["nodes"]) > 1:
+                yield Problem(
+                    f"{host.name}: pve_host_address: cannot change from {present[0]} to {wanted}, because corosync link"
+                    f" {number} uses the name {link}. First put the new address in pve_cluster_links, and run cluster.yml."
+                )

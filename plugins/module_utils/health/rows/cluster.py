@@ -211,6 +211,7 @@ def offline(reading: Members, _context: Context) -> Faults:
     advice="Set pve_host_address to its present address, and run site.yml",
     rounds=SELDOM,
     quiet=Quiet.RUN,
+    lenient=True,
 )
 def own_address(reading: OwnAddress, context: Context) -> Faults:
     known = f"the other nodes know it as {reading.announced}"

@@ -41,7 +41,7 @@ class Node:
         monkeypatch.setattr(gate.machine, "addresses", lambda: self.addresses)
         monkeypatch.setattr(gate.machine.cli, "run", self.command)
         monkeypatch.setattr(own_address, "resolve", lambda name: (name, self.resolve()))
-        monkeypatch.setattr(own_address.pem, "list_names", lambda *_given: ["pve1", self.certified])
+        monkeypatch.setattr(gate.machine, "list_certificate_names", lambda: ["pve1", self.certified])
         monkeypatch.setattr(operation, "Machine", lambda: gate.machine)
         monkeypatch.setattr(operation, "connect_locally", lambda: Client(gate.api))
 
@@ -108,6 +108,14 @@ def test_ha_stays_stopped_if_pmxcfs_does_not_return_and_the_next_run_starts_it(n
     assert node.move()["failed"]
     assert node.api.writes == [*STOP, RESTART]
     assert node.gate.passes("unlocked") == START
+
+
+def test_the_next_call_completes_a_failed_one(node):
+    node.starts = False
+    node.move()
+    node.announce(NEW)
+    node.move()
+    assert node.api.writes == [*START, *RENEW]
 
 
 def test_a_later_network_change_still_disarms_the_other_nodes(node):

@@ -123,6 +123,14 @@ def test_missing_dependencies_are_installed(machine: Machine, monkeypatch: Any) 
     assert run(machine, monkeypatch, broken, fix)["changed"] is True
 
 
+OVERWRITES = (
+    "dpkg: error processing archive /tmp/apt-dpkg-install-x/3-tre_1_all.deb (--unpack):\r\n"
+    " trying to overwrite '/usr/bin/tre', which is also in package oak (1)\r\n"
+    + "Unpacking another ...\n" * 300
+    + "E: Sub-process /usr/bin/dpkg returned an error code (1)\n"
+)
+
+
 @pytest.mark.parametrize(
     ("calls", "message"),
     [
@@ -135,8 +143,12 @@ def test_missing_dependencies_are_installed(machine: Machine, monkeypatch: Any) 
             [Call(UPDATE), answer(f"{APT} install tre", "unknown_package", "install tre")],
             "apt cannot install tre: Unable to locate package tre",
         ),
+        (
+            [Call(UPDATE), Call(f"{APT} install tre", rc=100, stdout=OVERWRITES)],
+            "apt cannot install tre: 3-tre_1_all.deb: trying to overwrite '/usr/bin/tre', which is also in package oak",
+        ),
     ],
-    ids=["mirror", "name"],
+    ids=["mirror", "name", "dpkg"],
 )
 def test_errors_say_what_apt_says(machine: Machine, monkeypatch: Any, calls: list[Call], message: str) -> None:
     result = run(machine, monkeypatch, Call(DPKG), query("tre"), *calls, name=["tre"], record="ceph")

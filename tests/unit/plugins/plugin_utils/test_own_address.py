@@ -9,14 +9,20 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry 
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_networking_steps import step
 
-OLD, NEW = "192.0.2.1", "192.0.2.21"
+OLD, NEW, SIX = "192.0.2.1", "192.0.2.21", "2001:db8::1"
 STEPS = ("network.address", "network.late_address", "host.address")
 
 
-def list_moving(wanted=NEW, announced=OLD, resolved=(OLD,), present=(OLD, NEW), removed=(), writable=True):
+def node_with(announced=OLD, resolved=(OLD,), present=(OLD, NEW), writable=True, certified=None, link=OLD):
     node = {**member(1), "resolves_to": list(resolved), "addresses": list(present)}
-    nodes = [{"name": "pve1", "address": announced}] if announced else []
-    node["cluster"] = {**node["cluster"], "nodes": nodes, "writable": writable}
+    node["certificate_names"] = ["pve1", "127.0.0.1", certified or announced or OLD]
+    nodes = [{"name": "pve1", "address": announced, "links": {"0": link}}, {"name": "pve2", "links": {}}]
+    node["cluster"] = {**node["cluster"], "nodes": nodes if announced else [], "writable": writable}
+    return node
+
+
+def list_moving(wanted=NEW, removed=(), **state):
+    node = node_with(**state)
     variables = {
         "pve_host_name": "pve1",
         "pve_host_domain": "example.org",
@@ -38,6 +44,10 @@ def test_the_node_moves_before_it_loses_the_old_address():
     ("given", "expected"),
     [
         ({"wanted": OLD}, []),
+        ({"wanted": OLD, "resolved": []}, []),
+        ({"resolved": [OLD, NEW]}, []),
+        ({"announced": SIX, "resolved": [SIX, OLD], "present": [SIX, OLD, NEW]}, []),
+        ({"resolved": [NEW], "announced": NEW, "certified": OLD}, ["host.address"]),
         ({"resolved": [NEW], "announced": NEW, "removed": [OLD]}, []),
         ({}, ["host.address"]),
         ({"removed": ["198.51.100.1"]}, ["host.address"]),
@@ -53,3 +63,12 @@ def test_the_node_moves_before_it_loses_the_old_address():
 )
 def test_who_moves_it(given, expected):
     assert list_moving(**given) == expected
+
+
+@pytest.mark.parametrize(
+    ("link", "wanted", "is_refused"),
+    [("pve1", NEW, True), ("PVE1.example.org", NEW, True), ("pve1", OLD, False), ("pve1-ring", NEW, False)],
+)
+def test_a_name_that_corosync_uses_keeps_its_address(link, wanted, is_refused):
+    problems = step("host.check", node_with(link=link), pve_host_name="pve1", pve_host_address=wanted).problems
+    assert any(f"corosync link 0 uses the name {link}" in one for one in problems) == is_refused
