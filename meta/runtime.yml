@@ -117,8 +117,6 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     backup_job:
       action_plugin: baremetal.proxmox.node_module
-    bmc:
-      action_plugin: baremetal.proxmox.node_module
     ceph_config:
       action_plugin: baremetal.proxmox.node_module
     ceph_crush_rule:
