@@ -8,7 +8,8 @@ breaking_changes:
     the inventory that prunes, list the role in ``pbs_server_acls``.
   - File backups include the local file systems below their paths, and fail for other mounts, or if a path has lost its content. List
     what should stay out in ``exclude_mounts``.
-  - The listed mount points of a container, and all of a new clone, are backed up. To leave one out, set its ``backup`` to false.
+  - A restored container has the data of its mount points, because the listed ones, and all of a new clone, are backed up. To leave
+    one out, set its ``backup`` to false.
   - A ``master_pubkey_file`` that does not exist is refused for a storage without a master key, instead of being ignored. Provide the file.
   - A new S3 datastore that would not read its bucket cannot lose the backups there. Set ``reuse_datastore`` to true or false.
   - A guest's replication is not broken by ``move_volumes``. Choose a ZFS storage that the target has, or set ``replicate`` to false.

@@ -18,7 +18,8 @@ breaking_changes:
   - Containers - changed ``ssh_keys`` and ``password`` are applied, also in clones. Start the container for that, or set
     ``update_password=on_create`` to keep its login.
   - Replication - a new job cannot fail for ever because its target lacks the guest's storage. Create the pool there first.
-  - Replication - an edited ``target`` is refused, because Proxmox would keep the old one. Add a job with a new ID.
+  - Replication - no run succeeds while the replica is on another node than the inventory says. An edited ``target`` is refused,
+    because Proxmox would keep the old one. Add a job with a new ID.
 minor_changes:
   - guest_firewall - rules accept ``state=absent``.
   - verify.yml - add the checks ``ha-placement``, ``shadowed-rule``, ``guest-firewall`` and ``replication-target``.

@@ -1,7 +1,7 @@
 ---
 breaking_changes:
-  - Network - ``comments`` and ``ovs_options`` of an interface cannot contain ``${`` or ``<%``, which ifupdown2 may run as Python code.
-    Reword them.
+  - Network - ifupdown2 cannot run the text of an interface as Python code, because ``${`` and ``<%`` are refused in ``comments``
+    and ``ovs_options``. Reword them.
 minor_changes:
   - Network - interfaces take ``vrf`` and ``ip_forward``, and ``gather.yml`` reads them. An interface in the VRF of a new SDN
     zone, or of a new node's zone, gets its addresses in a second run.

@@ -8,6 +8,7 @@ breaking_changes:
     salt, ``update_password`` with ``on_create``.
   - Realms - passwords do not reach an unverified directory server. A new realm gets ``ldaps`` and ``verify``, and an existing one
     without them fails ``verify.yml`` and is not changed. Set both, or set ``mode`` to ``ldap`` or ``verify`` to ``false``.
-  - Resource modules - a run fails if Proxmox has stored another value than the given one. Write the value as ``gathered`` shows it.
+  - Resource modules - a successful run means that the given value is in effect. It fails if Proxmox has stored another one. Write
+    the value as ``gathered`` shows it.
 minor_changes:
   - Validation - warns about an API token that has no role.

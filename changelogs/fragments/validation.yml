@@ -6,8 +6,8 @@ breaking_changes:
     ``pve_accept_confirm`` and ``pve_restore_replace`` with ``-e``, and delete them from the inventory.
   - pve_storage - a special vdev, which cannot be undone, is not added to an existing pool by accident. List the pool in
     ``pve_storage_allow_extend``.
-  - Validation - an unknown variable also stops the playbook of a single phase, and so does one in the ``vars`` of an import.
-    Correct its name.
+  - Validation - a mistyped variable cannot go unapplied. It also stops the playbook of a single phase, and so does one in the
+    ``vars`` of an import. Correct its name.
   - upgrade.yml - no upgrade runs without the approval that it was given. Replace ``pve_plan_approved`` and ``pve_plan_file`` with
     ``pve_upgrade_plan_approved`` and ``pve_upgrade_plan_file``, and keep the former out of the inventory.
   - install.yml - a working machine that is off is never erased by accident. Name the machines to install with
@@ -18,8 +18,9 @@ breaking_changes:
     ``pve_guest_defaults``, stop the run instead of going unapplied. Move, merge or delete it, as the error says.
   - AWX - no job sends secrets to an unverified host. Put the host keys into ``files/known_hosts``, and set
     ``ansible_host_key_checking`` to ``true`` for the group ``all``, or to ``false`` to do without.
-  - Repositories - without ``pve_host_repository`` or ``pbs_server_repository``, a host keeps its enterprise repository, or gets it
-    with a subscription key. To stay on the public one, set ``no-subscription``.
+  - Repositories - a subscribed host does not get the less tested packages by default. Without ``pve_host_repository`` or
+    ``pbs_server_repository``, it keeps its enterprise repository, or gets it with a subscription key.
+    To stay on the public one, set ``no-subscription``.
   - pve_base - guests and templates do not learn the login at the proxy, and the next run removes it from running guests. If they
     need it, set ``pve_base_guests`` to ``true``.
   - ceph_config - a value that ``ceph.conf`` overrides is refused instead of being ignored by Ceph. Remove that line from the file.

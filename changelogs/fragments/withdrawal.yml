@@ -2,10 +2,10 @@
 breaking_changes:
   - Access - an ACL entry, token, group membership or firewall rule that you edit or delete ends with the next run, and a deleted
     user is disabled. To keep one, list it in ``pve_untracked``. To withdraw a whole list, set it to ``[]`` instead of deleting it.
-  - Access - what you deleted from the inventory before this release stays, but fails ``verify.yml``. Paste the lines that
-    ``site.yml`` prints, to remove it or to hand it over.
-  - Drift - ``pve_plan_fail`` also reports an object that the inventory no longer declares. Set ``state`` to ``absent``, or list it
-    in ``pve_untracked``.
+  - Access - forgotten access comes to light. What you deleted from the inventory before this release stays, but fails
+    ``verify.yml``. Paste the lines that ``site.yml`` prints, to remove it or to hand it over.
+  - Drift - no leftover goes unnoticed, because ``pve_plan_fail`` also reports an object that the inventory no longer declares. Set
+    ``state`` to ``absent``, or list it in ``pve_untracked``.
   - Records - an inventory cannot remove the access or the members of a similar one. If you apply one inventory from AWX and from a
     checkout, or from copies outside of Git, set ``pve_inventory_name`` before your next edit.
   - Git - an old checkout cannot undo an applied commit, for example by restoring revoked access. Pull, or pass the
