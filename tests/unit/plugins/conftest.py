@@ -27,3 +27,14 @@ def pmxcfs_calls(monkeypatch: pytest.MonkeyPatch) -> None:
 def lose_controller(monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
     """Once it is called, nobody reads the result of a module any more."""
     return lambda: monkeypatch.setattr(reader, "abandoned", lambda: True)
+
+
+@pytest.fixture
+def lose_controller_after(monkeypatch: pytest.MonkeyPatch, lose_controller: Callable[[], None]) -> Callable[..., None]:
+    """The same, when a function has returned. The wait for a lock would notice an earlier loss."""
+
+    def arrange(owner: object, name: str) -> None:
+        function = getattr(owner, name)
+        monkeypatch.setattr(owner, name, lambda *given, **named: (function(*given, **named), lose_controller())[0])
+
+    return arrange

@@ -365,11 +365,25 @@ def test_a_guest_that_is_left_to_ha_has_the_age_of_its_replica(site):
     assert "It is on pve1 now, from the replica of" in guest["text"] and guest["time"] == site.replicated["101-0"]
 
 
-def test_no_guest_is_given_up_without_a_controller(site, monkeypatch, lose_controller):
+def test_no_guest_is_given_up_without_a_controller(site, lose_controller_after):
     site.write("nodes/pve3/qemu-server/104.conf", "name: notes\nscsi0: own:vm-104-disk-0\n", volumes=False)
     site.write("storage.cfg", site.read("storage.cfg") + "\nzfspool: own\n\tpool own\n\tnodes pve3\n")
     site.kill("pve3")
-    remove = node_removal.NodeRemoval.run
-    monkeypatch.setattr(node_removal.NodeRemoval, "run", lambda *arguments: (lose_controller(), remove(*arguments))[1])
+    lose_controller_after(node_removal, "_refuse")
     assert "no longer connected" in site.recover(remove=["pve3"])["msg"]
     assert "name: notes" in site.read("nodes/pve3/qemu-server/104.conf")
+
+
+def test_the_holds_end_although_a_guest_has_moved_to_a_node_without_a_replica(site):
+    site.add_vm(102, "files", "tank", start=False, node="pve2")
+    site.replicate("102-1", "pve3")
+    site.kill("pve3")
+    site.task("POST", "/nodes/pve2/qemu/102/migrate", target="pve1")
+    manage(site, 102, "pve1,pve3")
+    site.answering = {"192.0.2.3"}
+    site.recover(state="rejoining", surviving_storages=["tank"])
+    assert site.record().pins
+    site.set_offline()
+    site.call("POST", "/nodes/pve1/replication/102-1/schedule_now")
+    site.recover()
+    assert site.record() == State()

@@ -16,7 +16,7 @@ from .devices import Config
 from .errors import Failure
 from .guests import Guest
 from .section import Sections
-from .storage import activation, features, records, volumes
+from .storage import activation, datasets, features, records, volumes
 from .storage import config as storage
 from .text import truth
 
@@ -230,6 +230,8 @@ def _send_volumes(
         names[volid] = _name_on_target(of, vmid, volid, name, target, is_mirrored=volid in mirrored)
         volumes.provide(names[volid], volumes.size_of(volid), target)
         records.set_stamp(names[volid], records.get_stamp(volid), target)
+        if volid not in mirrored:
+            datasets.send_snapshots(volid, names[volid], target)
     for part in (guest.current, guest.pending, *guest.snapshots.values()):
         for key, value in list(part.items()):
             if (volid := str(value).partition(",")[0]) in names:

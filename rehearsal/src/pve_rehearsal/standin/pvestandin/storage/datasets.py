@@ -47,6 +47,13 @@ def edit() -> Iterator[Ledger]:
             pvefiles.write(_FILE, json.dumps(asdict(ledger)))
 
 
+def send_snapshots(volid: str, name: str, target: str) -> None:
+    """A migration uses C(zfs send -R), which takes all snapshots along (volume_export in PVE/Storage/ZFSPoolPlugin.pm)."""
+    if snapshots := read().snapshots.get(paths.node_name(), {}).get(volid):
+        with edit() as ledger:
+            ledger.snapshots.setdefault(target, {})[name] = snapshots
+
+
 def destroy(volid: str) -> None:
     """A running C(zfs send) holds the snapshots of its volume."""
     node = paths.node_name()
