@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.node import CephNode
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mds import CephMds
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mgr import CephMgr
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import Then
@@ -232,8 +233,8 @@ def test_a_removal_that_was_cut_off(world: World, kind: str) -> None:
 
 
 @kinds
-def test_no_removal_without_a_controller(world, kind, lose_controller):
+def test_no_removal_without_a_controller(world, kind, lose_controller_after):
     whole(world, kind, "pve1", "pve2", ranks=1)
     removes(world, kind, "pve2", ranks=1)
-    lose_controller()
+    lose_controller_after(CephNode, "lock")
     assert "no longer connected" in world.run(MODULES[kind], {"state": "absent"})["msg"] and world.quiet()

@@ -364,10 +364,9 @@ def test_size_zero_needs_no_unit(api: StandIn, zero: Any) -> None:
 
 
 @pytest.mark.parametrize("change", [{"timezone": "host"}, {"running": False}, {"lxc": ["lxc.cap.drop: sys_time"]}])
-def test_no_further_step_of_an_update_without_a_controller(api, monkeypatch, change, lose_controller):
+def test_no_further_step_of_an_update_without_a_controller(api, change, lose_controller_after):
     run(api, {**DNS, "running": True})
-    write = update._write_settings
-    monkeypatch.setattr(update, "_write_settings", lambda *arguments: (write(*arguments), lose_controller()))
+    lose_controller_after(update, "_write_settings")
     assert "no longer connected" in api.module(Container, config=[{"vmid": "120", "restart": True, **change}])["msg"]
     assert not [path for _method, path, _given in calls(api) if "/status/" in path]
     assert "sys_time" not in api.read("nodes/pve1/lxc/120.conf")

@@ -10,6 +10,7 @@ import itertools
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups.saved import Saved
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restores import drill
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.isolation import isolated
 from ansible_collections.baremetal.proxmox.plugins.modules import usage_info
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import judged
@@ -222,7 +223,7 @@ def test_silent_agent_only_means_a_failed_boot_if_the_guest_has_one(site, has_ag
     assert site.drill(110)["drills"][0]["error"].startswith(verdict)
 
 
-def test_no_drill_begins_without_a_controller(site, lose_controller):
+def test_no_drill_begins_without_a_controller(site, lose_controller_after):
     site.saved(110)
-    lose_controller()
+    lose_controller_after(drill, "_subjects")
     assert "no longer connected" in site.drill(110)["msg"] and site.writes == []

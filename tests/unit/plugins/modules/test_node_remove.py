@@ -17,6 +17,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import answers, removal, signs_of_life
+from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.removal import Removal
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_remove import NodeRemove
@@ -382,7 +383,7 @@ def test_guest_gets_no_disk_of_the_surviving_node(api, line, refused):
     assert ("would be another disk" in result.get("msg", ""), api.writes == []) == (refused, refused)
 
 
-def test_no_node_is_removed_without_a_controller(api, lose_controller):
-    lose_controller()
+def test_no_node_is_removed_without_a_controller(api, lose_controller_after):
+    lose_controller_after(Removal, "findings")
     assert "no longer connected" in run(api, recover=[130])["msg"]
     assert api.writes == [] and api.read("nodes/pve3/qemu-server/130.conf")

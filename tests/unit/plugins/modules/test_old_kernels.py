@@ -131,7 +131,7 @@ def test_forecast_is_what_happens_after_the_upgrade_and_its_reboot(mirror, machi
     assert not call(machine, versions=versions)["changed"]
 
 
-def test_no_kernel_is_removed_without_a_controller(machine, remove, lose_controller):
+def test_no_kernel_is_removed_without_a_controller(machine, remove, lose_controller_after):
     before = machine.versions()
-    lose_controller()
+    lose_controller_after(kernels, "simulate")
     assert "no longer connected" in remove()["msg"] and machine.versions() == before
