@@ -8,16 +8,18 @@ import math
 import time
 from typing import Any
 
+from ansible.plugins.action.normal import ActionModule as Normal
+
 from ..module_utils.core.errors import Timeout
 from ..module_utils.core.wait import Deadline
 from ..plugin_utils.install import progress
-from .node_module import ActionModule as NodeModule
+from ..plugin_utils.shipping.action import RunsOwnModule
 
 # What the module does once its wait has ended
 _CHANGES = ("power", "reset", "media", "eject", "boot", "boot_url")
 
 
-class ActionModule(NodeModule):
+class ActionModule(RunsOwnModule, Normal):
     """A module can say nothing before it ends, so a long wait for the power state takes several runs of it."""
 
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:

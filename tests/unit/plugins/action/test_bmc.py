@@ -37,7 +37,7 @@ def wait(tmp_path, monkeypatch):
         plugin._display = SimpleNamespace(display=display)
         return plugin._execute_module(task_vars={"inventory_hostname": "pve2"}), said, server.writes
 
-    monkeypatch.setattr(action.NodeModule, "_execute_module", execute)
+    monkeypatch.setattr(action.RunsOwnModule, "_execute_module", execute)
     with redfish.serve(tmp_path / "bmc", [machine]) as server:
         yield run
 
