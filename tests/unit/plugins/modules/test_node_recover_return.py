@@ -385,5 +385,6 @@ def test_the_holds_end_although_a_guest_has_moved_to_a_node_without_a_replica(si
     assert site.record().pins
     site.set_offline()
     site.call("POST", "/nodes/pve1/replication/102-1/schedule_now")
+    site.schedule()
     site.recover()
     assert site.record() == State()
