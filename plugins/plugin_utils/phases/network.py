@@ -82,7 +82,7 @@ def in_turn(host: Host) -> bool:
 def _peer(host: Host, names: Variables) -> Peer:
     mtus = host.result(_SURVEY).get("mtus", {})
     held = zone_vrfs.get_held(host)
-    interfaces = [
+    interfaces: list[Data] = [
         {**item, "addresses": [], "gateway": None, "gateway6": None} if item["name"] in held else item
         for item in host.values[names.interfaces]
     ]
