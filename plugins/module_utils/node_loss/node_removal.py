@@ -18,7 +18,6 @@ from ..core import wording
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
 from ..core.history import recording
-from ..core.reader import require_reader
 from ..core.wait import despite_lost_answers
 from ..guests.guest import Guest
 from ..maintenance.removal import Removal
@@ -90,7 +89,6 @@ class NodeRemoval:
         else:
             _refuse(findings)
         ledger.findings += [one for one in findings if one.warning]
-        require_reader()
         self._give_up_guests(stash)
         for removal in removals:
             if not ledger.is_preview:
