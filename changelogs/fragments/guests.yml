@@ -2,14 +2,14 @@
 breaking_changes:
   - Guest firewalls - a firewall that you declare filters traffic, and does so before a new guest starts. Set ``enable`` for an
     existing guest with rules, ``firewall=false`` on interfaces that stay unfiltered, and ``enable`` in ``pve_firewall_options``.
-  - Firewall - a rule cannot end up behind an unlisted one that differs only in its action. Add the old rule with ``state=absent``,
-    as the message shows.
+  - Firewall - a rule cannot end up behind an unlisted one that differs only in its action. Add the old rule with
+    ``state=absent``, as the message shows.
   - Firewall - an enabled firewall gets the rules that Ceph, SDN, migration and the blacklist need, and a disabled one gets none.
     Enable it through ``pve_firewall_options``. To write these rules yourself, set ``pve_firewall_feature_rules=false``.
   - HA - a guest only fails over to nodes with its disks, bridges and VLANs. Use ``how=pin`` in entries that allow other nodes. To
     drain an HA guest with an unreplicated local disk, give it the policy ``interrupt``.
-  - Drains and migrations - a running guest does not move to a node that lacks its VLAN, or the CPU model for ``cpu=host``. Add the
-    VLAN, choose a common CPU type, or give the guest the policy ``interrupt``.
+  - Drains and migrations - a running guest does not move to a node that lacks its VLAN, or the CPU model for ``cpu=host``. Add
+    the VLAN, choose a common CPU type, or give the guest the policy ``interrupt``.
   - Network - a VLAN interface below a bridge cannot cut off running guests. Put it on the bridge, such as ``vmbr0.94``.
   - Guests - no guest starts with the address of a running one, or is built from an image that differs from its ``checksum`` or
     ``url``. Choose another address, or give the image a new name.

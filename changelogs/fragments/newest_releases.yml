@@ -11,13 +11,14 @@ minor_changes:
   - vm - network interfaces take ``host_tunnel``.
   - pbs_s3_endpoint - add ``limit_active_requests`` and ``limit_passive_requests``.
   - pbs_datastore - add ``max_snapshot_time_skew``.
-  - pbs_notification_matcher - add ``expression``. Conditions replace an expression that a matcher has, and ``gather.yml`` reads it.
+  - pbs_notification_matcher - add ``expression``. Conditions replace an expression that a matcher has, and ``gather.yml`` reads
+    it.
   - Rehearsal - the stand-in checks the calls of Proxmox VE 9.3 against its real parameters.
 bugfixes:
   - Alerts - on Proxmox Backup Server 4.2.14 and later, the messages of the watch keep their severity and type.
   - Backup servers - accept subscription keys for arm64.
-  - storage - on Proxmox VE 9.3, the plan refuses a new ``server`` of an ESXi storage without ``recreate``, and a new volume group on
-    a target that offers its LUNs to guests. Both failed during the run. The validation warns of such a target.
+  - storage - on Proxmox VE 9.3, the plan refuses a new ``server`` of an ESXi storage without ``recreate``, and a new volume group
+    on a target that offers its LUNs to guests. Both failed during the run. The validation warns of such a target.
   - ACME plugins - the DNS APIs ``hetzner`` and ``linode`` are refused where they are gone, with the names of their successors.
   - Ceph - the warning about too many placement groups uses the limit of Umbrella, 500, for that release.
   - Waits for running tasks see more than the newest 50.

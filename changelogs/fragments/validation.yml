@@ -12,8 +12,8 @@ breaking_changes:
     ``pve_upgrade_plan_approved`` and ``pve_upgrade_plan_file``, and keep the former out of the inventory.
   - install.yml - a working machine that is off is never erased by accident. Name the machines to install with
     ``-e pve_install_confirm=pve1,pve2``.
-  - recover.yml - guests do not run twice because a BMC has failed. If it answers but does not cut the power, repair the access, or
-    turn the node off and pass ``-e pve_power_offline=NODE``.
+  - recover.yml - guests do not run twice because a BMC has failed. If it answers but does not cut the power, repair the access,
+    or turn the node off and pass ``-e pve_power_offline=NODE``.
   - Validation - a setting that Ansible would ignore, such as one in a misnamed file or set twice, and an unknown key of
     ``pve_guest_defaults``, stop the run instead of going unapplied. Move, merge or delete it, as the error says.
   - AWX - no job sends secrets to an unverified host. Put the host keys into ``files/known_hosts``, and set
@@ -23,7 +23,8 @@ breaking_changes:
     To stay on the public one, set ``no-subscription``.
   - pve_base - guests and templates do not learn the login at the proxy, and the next run removes it from running guests. If they
     need it, set ``pve_base_guests`` to ``true``.
-  - ceph_config - a value that ``ceph.conf`` overrides is refused instead of being ignored by Ceph. Remove that line from the file.
+  - ceph_config - a value that ``ceph.conf`` overrides is refused instead of being ignored by Ceph. Remove that line from the
+    file.
 security_fixes:
   - Webhooks - plans, diffs and gathered inventories do not show a body that may hold a token.
   - Examples - none has a placeholder for a secret. If you have copied ``techops`` or ``homelab``, remove the ``default`` filter.
