@@ -24,7 +24,7 @@ def run(wiring, command, given, text):
             raise errors.CliError(words, 255, "", "No route to host")
         node, words = target, shlex.split(words[-1])
     is_write = words[0] in ("ha-manager", "pvecm", "systemd-run") or (words[0] == "zfs" and words[1] != "list")
-    is_write |= bool(text)
+    is_write |= bool(text) and words[0] != "openssl"
     wiring.faults.before(paths.node_name(), is_call=False, is_write=is_write)
     if is_write:
         wiring.writes.append(" ".join(words))
@@ -79,6 +79,8 @@ def _answer(world, node, words):
             return "running"
         case ["systemd-run", *_, "poweroff"]:
             return world.shut_down(node)
+        case ["openssl", "x509", *_]:
+            return f"X509v3 Subject Alternative Name:\n    IP Address:{world.address(node)}, DNS:{node}"
         case ["ip", *_]:
             return "[]"
         case [program, *_] if program in (*_SILENT, "systemctl"):
