@@ -27,15 +27,15 @@
         name: baremetal.proxmox.pve_network
         rolespec_validate: false
 
-    - name: Run the hooks after the phase
-      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
-      loop: "{{ query('baremetal.proxmox.decided', 'after_network.tasks') }}"
-      loop_control: {loop_var: __pve_hook}
-
     - name: Fail if an interface waits for the VRF of an SDN zone
       baremetal.proxmox.step: {name: network.complete}
       run_once: true
       when: __pve_site is undefined
+
+    - name: Run the hooks after the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'after_network.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
 
     - name: Record the end of the run
       baremetal.proxmox.history_record:

@@ -22,15 +22,18 @@ _HINT = "If no guest uses its LUNs directly, set content: [none] for it"
 
 def problems(resource: Resource, api: Api, changes: Sequence[Change]) -> Iterator[Finding]:
     new = [change for change in changes if change.action in ("create", "recreate") and change.goal.values.get("base")]
-    if not new or api.client.version < SINCE:
+    if not new:
         return
     after = prediction.apply_changes(resource, prediction.read_items(api, resource), changes)
     for change in new:
         base_name = change.goal.values["base"].partition(":")[0]
         base = after.get(base_name, {})
-        if base.get("type") == "nvmeof" and _offers_disks(base):
-            yield change.finding("base", f"the storage {base_name} offers its namespaces as disks of guests", _HINT)
         rivals = list(_list_rivals(base, after))
+        offers_namespaces = base.get("type") == "nvmeof" and _offers_disks(base)
+        if not (rivals or offers_namespaces) or api.client.version < SINCE:
+            continue
+        if offers_namespaces:
+            yield change.finding("base", f"the storage {base_name} offers its namespaces as disks of guests", _HINT)
         # a volume group that exists may still get a storage
         if rivals and not _has_volume_group(api, change.goal.values.get("vgname")):
             problem = (

@@ -19,6 +19,7 @@ ON_THE_CONTROLLER = {"step", "host_connection", "install_wait",
 
 def test_no_module_is_left_out() -> None:
     routed = yaml.safe_load((COLLECTION / "meta/runtime.yml").read_text())["plugin_routing"]["modules"]
-    own = {path.stem for path in (COLLECTION / "plugins/action").glob("*.py") if "(WithoutFacts" in path.read_text()}
+    actions = {path.stem: path.read_text() for path in (COLLECTION / "plugins/action").glob("*.py")}
+    own = {name for name, text in actions.items() if "(WithoutFacts" in text or "(RunsOwnModule" in text}
     modules = {path.stem for path in (COLLECTION / "plugins/modules").glob("*.py")}
     assert modules - ON_THE_CONTROLLER == {*routed, *own} - {"node_module"}

@@ -52,14 +52,15 @@ def assert_left_out(site: Callable[[], Site], module: str, name: str, change: Ca
     plain = site()
     whole, items = plain.inventory(), quiet(plain.module(module, state="gathered"))["gathered"]
     writes = list_writes(plain.module(module, config=edit))
-    assert whole.notes == []
+    assert ["'racks' needs CRUSH buckets" in note for note in whole.notes] == [True]
     assert writes
 
     newer = site()
     change(newer)
     found = newer.inventory()
     assert found.variables == {**whole.variables, variable: without(whole.variables[variable], name)}
-    assert [note.startswith(variable) and name in note and VALUE not in note for note in found.notes] == [True]
+    notes = [note for note in found.notes if note not in whole.notes]
+    assert [note.startswith(variable) and name in note and VALUE not in note for note in notes] == [True]
     gathered = quiet(newer.module(module, state="gathered"))
     assert gathered["gathered"] == without(items, name)
     assert any(name in text for text in gathered["warnings"])
@@ -84,4 +85,5 @@ def test_harmless_settings_are_noted_and_their_items_gathered(site: Callable[[],
     tuned.rows["ceph_rgw_user"]["ann"].update(email="ann@example.org", max_buckets=5)
     found = tuned.inventory()
     assert found.variables == whole.variables
-    assert [note.split(": ")[2] for note in found.notes] == ["quota_max_bytes", "max_mds", "email, max_buckets"]
+    notes = [note for note in found.notes if note not in whole.notes]
+    assert [note.split(": ")[2] for note in notes] == ["quota_max_bytes", "max_mds", "email, max_buckets"]

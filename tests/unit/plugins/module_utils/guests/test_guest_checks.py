@@ -326,6 +326,8 @@ def test_every_check_has_a_case():
     tested |= {"check_images", "check_firewall"}
     # this one asks the backup storages: test_lost_guests.py
     tested.add("check_lost_guests")
+    # these ask the node: test_pci_devices.py and test_release_9_3.py. The balloon is in test_aging_settings.py
+    tested |= {"check_devices", "check_host_tunnel", "check_balloon"}
     assert {name for name in names if name.startswith("check_")} == tested
 
 
