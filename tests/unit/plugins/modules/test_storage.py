@@ -435,6 +435,13 @@ NODES = ("GET", "/nodes", {}, [{"node": "pve1"}, {"node": "pve2"}])
 NO_GUESTS = ("GET", "/cluster/resources", {"type": "vm"}, [])
 
 
+def listings(existing: list[Any], config: list[Any]) -> list[Any]:
+    """A new storage with a base is compared with the other storages of its target."""
+    names = {row["storage"] for row in existing}
+    has_new_base = any("base" in item and item["storage"] not in names for item in config)
+    return [listing(*existing)] * (2 if has_new_base else 1)
+
+
 def lookups(state: str, writes: list[Any]) -> list[Any]:
     guests = [NO_GUESTS] if state == "overridden" and any(method == "DELETE" for method, *_rest in writes) else []
     return [*guests, NODES] if any("nodes" in params for _method, _path, params in writes) else guests
@@ -453,7 +460,7 @@ def after(existing: list[Any], writes: list[Any]) -> list[Any]:
 
 @pytest.mark.parametrize(("state", "existing", "config", "writes"), CASES)
 def test_calls(monkeypatch: Any, state: str, existing: list[Any], config: list[Any], writes: list[Any]) -> None:
-    calls = [listing(*existing), *lookups(state, writes), *((*write, None) for write in writes)]
+    calls = [*listings(existing, config), *lookups(state, writes), *((*write, None) for write in writes)]
     if writes:
         calls.append(listing(*after(existing, writes), digest="d2"))
     result = run(monkeypatch, calls, config=config, state=state)
@@ -466,7 +473,7 @@ def test_calls(monkeypatch: Any, state: str, existing: list[Any], config: list[A
 def test_check_mode_only_reads(
     monkeypatch: Any, state: str, existing: list[Any], config: list[Any], writes: list[Any]
 ) -> None:
-    calls = [listing(*existing), *lookups(state, writes)]
+    calls = [*listings(existing, config), *lookups(state, writes)]
     result = run(monkeypatch, calls, config=config, state=state, check=True)
     assert not result["failed"], result["msg"]
     assert result["changed"] is bool(writes)
