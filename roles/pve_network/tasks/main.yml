@@ -43,6 +43,6 @@
     - name: Arm HA and unlock the cluster
       baremetal.proxmox.step: {name: network.unlock}
 
-- name: Move the node to the address that it has just got
+- name: Move the node to its new address
   baremetal.proxmox.step: {name: network.late_address}
   throttle: 1

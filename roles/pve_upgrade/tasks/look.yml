@@ -19,5 +19,5 @@
   baremetal.proxmox.step: {name: upgrade.disks}
   register: __pve_upgrade_disks
 
-- name: Name the disks that can lose the name that the inventory has
+- name: Warn about disk names that the upgrade may remove
   baremetal.proxmox.step: {name: upgrade.disk_names}
