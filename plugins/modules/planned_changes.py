@@ -139,7 +139,7 @@ planned:
     action:
       description:
         - The verb of the change, such as V(create) or V(update).
-        - V(pending) for a problem that a step on another host may still solve. C(new.absent) names what is missing, if anything.
+        - V(pending) for a problem that an earlier step may still solve. C(new.absent) and C(new.awaits) name what it takes.
       type: str
     subject:
       description: What is changed, such as V(vm 200).
@@ -381,14 +381,14 @@ def _changes(
             keys = ("restorable", "not_backed_up", "outdated")
             notes = (text for part in parts for key in keys for text in part.get(key, ()))
             yield from (Line(Change("", text), "unknown", "note") for text in notes)
-            for finding, prepared in result["pending"]:
-                yield _pending(finding, "unknown" if prepared and not finding.absent else "problem")
+            yield from map(_pending, result["pending"])
     problems += connections.take_held_back()
     yield from (Line(Change("", text), "problem") for text in dict.fromkeys([*problems, *_texts(failures)]))
 
 
-def _pending(finding: Finding, kind: str) -> Line:
-    return Line(Change("", str(finding), new={"absent": finding.absent} if finding.absent else {}), kind, "pending")
+def _pending(finding: Finding) -> Line:
+    solutions = {"absent": finding.absent, "awaits": list(finding.awaits)}
+    return Line(Change("", str(finding), new={key: one for key, one in solutions.items() if one}), "problem", "pending")
 
 
 def _texts(failures: list[errors.ProxmoxError]) -> list[str]:
@@ -402,7 +402,7 @@ def _on_node(module: _Module, name: str, options: Mapping[str, Any], *, reboots:
     result = operation.converge(view)
     module.mismatches += result.get("mismatches", ())
     yield from map(Line, changes_in({"modules": {name: result}}))
-    yield from (_pending(finding, "problem") for finding in view.pending)
+    yield from map(_pending, view.pending)
     for reason in result.get("reboot_required") or ():
         by_hand = Line(Change("reboot", f"for {reason}, by hand"), "unknown")
         yield Line(Change("reboot", f"for {reason}", (INTERRUPTS,))) if reboots else by_hand

@@ -28,6 +28,7 @@ class Finding:
     warning  it does not stop a run
     pending  in check mode it does not stop a run either, because an earlier task may still provide what is missing
     absent   what is named and does not exist, after its module, such as C(storage local-lvm)
+    awaits   the changes that may solve it otherwise (C(awaited.py)). Without these or C(absent), a plan takes it as certain.
     general  the problem without what is particular to this item, for one warning about many items (C(grouping))
     design   the ID of a design warning, by which users accept it (C(validation/design.py))
     """
@@ -39,6 +40,7 @@ class Finding:
     warning: bool = False
     pending: bool = False
     absent: str = ""
+    awaits: tuple[str, ...] = ()
     general: str = ""
     design: str = ""
 

@@ -21,6 +21,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, ClassVar
 
+from ..core import awaited
 from ..core.changes import read_present
 from ..core.errors import ApiError
 from ..core.findings import Finding, Invalid, expected
@@ -32,6 +33,8 @@ from .datacenter import ACME_DOMAINS, NodeOptions
 
 ACCOUNTS = "/cluster/acme/account"
 LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory"
+_NEW_ORDER = awaited.phases("server_certificate")
+_WAYS_OUT = (*awaited.phases("base", "network", "server_network", "host.proxy", "host.early_proxy"), *awaited.HOOKS)
 _ID: dict[str, Any] = {
     "pattern": r"[A-Za-z][A-Za-z0-9_-]+",
     "meaning": "at least two letters, digits, '-' and '_', beginning with a letter",
@@ -173,7 +176,11 @@ class AcmeAccount(_OfNodes):
             if found.domains and found.account in gone:
                 hint = "Set another account in its options first"
                 yield gone[found.account].finding(
-                    "", f"node {node} uses it for its certificate", hint, pending=self.replaced_at_once
+                    "",
+                    f"node {node} uses it for its certificate",
+                    hint,
+                    pending=self.replaced_at_once,
+                    awaits=_NEW_ORDER,
                 )
 
     def about(self, api: Any, directory: str) -> dict[str, Any]:
@@ -187,7 +194,7 @@ class AcmeAccount(_OfNodes):
             known = self.about(api, directory)
         except ApiError as error:
             problem = f"{directory} does not answer this node: {error.reason}"
-            yield change.finding("directory", problem, pending=True)
+            yield change.finding("directory", problem, pending=True, awaits=_WAYS_OUT)
             return
         terms = known.get("termsOfService")
         if terms and values.get("tos_url") != terms:
@@ -278,7 +285,7 @@ class AcmePlugin(_OfNodes):
                 if plugin in gone:
                     hint = "Set another plugin in its options first"
                     yield gone[plugin].finding(
-                        "", f"node {node} uses it for {domain}", hint, pending=self.replaced_at_once
+                        "", f"node {node} uses it for {domain}", hint, pending=self.replaced_at_once, awaits=_NEW_ORDER
                     )
 
     def explain(self, item: Item, reason: str) -> str | None:

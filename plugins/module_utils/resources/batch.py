@@ -316,7 +316,7 @@ class Batch:
     def survey(self, failures: list[ProxmoxError]) -> dict[str, Any]:
         """C(result) in check mode, without the parts that fail.
 
-        C(pending): what would stop the run unless it is solved before, each with whether another part changes anything.
+        C(pending): what would stop the run unless it is solved before.
         """
         self._refuse_excluded()
         parts = [one for one in self.parts if not one.removes] + [one for one in reversed(self.parts) if one.removes]
@@ -328,8 +328,7 @@ class Batch:
                 break
         else:
             self.connections.forecast.caution(self.connections.module.warn)
-        changing = {name for name, one in self.results.items() if one["changed"]}
-        pending = [(finding, bool(changing - {part.name})) for part in parts for finding in part.pending or ()]
+        pending = [finding for part in parts for finding in part.pending or ()]
         return {"modules": self.results, "pending": pending}
 
     def _ha(self, options: Mapping[str, Any], *, excludes: bool) -> dict[str, Any]:

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ..api.connection import Api
+from ..core import awaited
 from ..core.changes import Change
 from ..core.findings import Finding, listed
 from ..core.resource import Resource
@@ -23,10 +24,24 @@ def problems(resource: Resource, api: Api, changes: Sequence[Change]) -> Iterato
     removed, declared = _guests_ahead(api)
     for key, users in resource.users(api, list(absent)).items():
         staying = [user for user in users if _get_vmid(user) not in removed]
-        if staying:
-            problem = f"cannot be removed: used by {listed(staying)}"
-            may_change = declared.issuperset(map(_get_vmid, staying))
-            yield absent[key].finding("", problem, "Change or remove these guests first", pending=may_change)
+        # in a plan, each user needs a change of its own
+        may_change = declared.issuperset(map(_get_vmid, staying))
+        for group in [[user] for user in staying] if may_change else [staying]:
+            problem, hint = f"cannot be removed: used by {listed(group)}", "Change or remove these guests first"
+            yield absent[key].finding("", problem, hint, pending=may_change, awaits=_list_releases(group[0]))
+
+
+def list_file_uses(api: Api, change: Change, users: Sequence[object]) -> Iterator[Finding]:
+    """For an image or a snippet that is removed. One that is absent is removed after the guests have changed."""
+    removed, _declared = _guests_ahead(api)
+    staying = [user for user in users if not (change.absent and _get_vmid(user) in removed)]
+    if staying:
+        problem = f"cannot be removed: used by {listed(staying)}"
+        yield change.finding("", problem, pending=change.absent, awaits=_list_releases(staying[0]))
+
+
+def _list_releases(user: object) -> tuple[str, ...]:
+    return awaited.guest(user.guest.vmid, user.setting) if isinstance(user, GuestUse) else ()
 
 
 def _get_vmid(user: object) -> str:

@@ -18,6 +18,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ..api.connection import Api
+from ..core import awaited
 from ..core.changes import Wanted
 from ..core.effects import DESTROYS
 from ..core.findings import Finding, Invalid, missing
@@ -235,7 +236,10 @@ class BackupJob(Resource):
         for change in named.values():
             storage = change.to_set["storage"]
             if storage in view.storages and "backup" not in view.storages[storage].content:
-                yield change.finding("storage", f"'{storage}' does not allow the content type backup", pending=True)
+                problem = f"'{storage}' does not allow the content type backup"
+                yield change.finding(
+                    "storage", problem, pending=True, awaits=(f"storage {storage}: content", *awaited.STORAGES)
+                )
         yield from losses.refuse_conflicts(api, changes, _PRUNING)
         yield from self._refuse_losses(api, changes)
 
@@ -402,7 +406,9 @@ class ReplicationJob(Resource):
                 yield change.finding("target", f"the new guest {guest} would be on {target}", "Give it another node")
             elif _find_home(view, guest) == target:
                 hint = "Name another node, or migrate the guest first"
-                yield change.finding("target", f"guest {guest} runs on {target}", hint, pending=True)
+                yield change.finding(
+                    "target", f"guest {guest} runs on {target}", hint, pending=True, awaits=awaited.guest(guest, "node")
+                )
             elif (guest, target) not in targets and (volumes := view.find_replica_volumes(target, guest)):
                 problem = f"{target} already has {', '.join(volumes)}. The job may fail on that data, or delete it"
                 hint = "If it is left from an earlier guest and no longer needed, remove it there with 'pvesm free'"

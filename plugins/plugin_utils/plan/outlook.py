@@ -12,7 +12,7 @@ from ..common import awx
 from ..phases import preflight, selection, server_preflight, verify
 from ..phases.context import SEEN, Host, Run
 from ..phases.model import Call, Phase, Work
-from . import artifacts, comparison, undeclared
+from . import artifacts, comparison, pending, undeclared
 from .lines import Line, remark
 from .page import for_approval, page
 from .schedule import PLAN
@@ -85,6 +85,8 @@ def last_line(lines: Sequence[Line], unread: Sequence[str], *, verified: bool, d
         return f"site.yml would fail: {_count(problems, 'problem')}, marked with x."
     if unread:
         return f"site.yml may fail: {', '.join(unread)} cannot be compared."
+    if doubts := sum(map(pending.is_uncertain, lines)):
+        return f"site.yml may fail: {_count(doubts, 'problem')}, marked with ?, that an earlier change has to solve."
     if any(one["id"] == "ceph_end.health" for one in lines):
         return f"site.yml may fail at its end, because Ceph is not healthy. Before that: {_count(changes, 'change')}."
     if dropped and not (changes or open_):

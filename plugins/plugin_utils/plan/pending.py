@@ -6,8 +6,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
+from ...module_utils.core import awaited
 from ..phases.context import Run
 from ..phases.registry import POSITION
 from .lines import Line
@@ -18,47 +19,49 @@ _STORAGES = (
     *("pve_storage_local", "pve_storage_shared", "pve_backup_storages"),
     *("pve_ceph_external", "pve_ceph_pools", "pve_ceph_filesystems"),
 )
+# On a new host, these phases cannot be compared yet
+_BEFORE_STORAGES = (*awaited.STORAGES, *awaited.phases("host.install", "cluster", "backup_server", "server_guest"))
+_DAEMONS = {"MDS": "ceph.metadata_server", "gateway": "gateways.gateway"}
 
 
 def settled(run: Run, lines: Sequence[Line]) -> Iterator[Line]:
-    """Without those for something that the run provides. One that names nothing becomes uncertain after any change."""
-    if not any(one["action"] == ACTION for one in lines):
-        yield from lines
-        return
-    changes = [one for one in lines if one["kind"] == "change"]
-    first = min((POSITION[one["id"]] for one in changes), default=len(POSITION))
-    # what a step has not compared may be what is missing
-    incomplete = {one["id"] for one in lines if (one["kind"], one["action"]) == ("unknown", "")}
+    """A finding stays a problem, unless it names what would solve it, and an earlier line may provide that."""
+    changes = [one for one in lines if one["kind"] == "change" or one["step"] == "hooks"]
     for one in lines:
-        absent = str(one["new"].get("absent", "")) if one["action"] == ACTION else ""
-        prepared = first < POSITION[one["id"]]
-        provided = bool(absent) and _provided(run, absent, changes, prepared=prepared)
+        if one["action"] != ACTION:
+            yield one
+            continue
+        absent = str(one["new"].get("absent", ""))
+        # within a step, a finding only names modules that the run calls first
+        earlier = [change for change in changes if POSITION[change["id"]] <= POSITION[one["id"]]]
+        provided = bool(absent) and _provided(run, absent, earlier)
         # a new storage may have the file, or not
         if provided and not absent.startswith("volume "):
             continue
-        uncertain = one["action"] == ACTION and (
-            provided
-            or one["id"] in incomplete
-            or _joins(run, one["host"])
-            or (prepared and not absent)
-            or (absent.startswith("dataset ") and _follows_hook(one, lines))
-        )
+        uncertain = provided or _is_awaited(one, earlier) or _is_hidden(one, lines) or _joins(run, one["host"])
         yield {**one, "kind": "unknown"} if uncertain else one
 
 
-def _provided(run: Run, absent: str, changes: Sequence[Line], *, prepared: bool) -> bool:
-    """C(absent): the kind and the name. C(prepared): an earlier step changes something."""
+def is_uncertain(one: Line) -> bool:
+    return (one["kind"], one["action"]) == ("unknown", ACTION)
+
+
+def _provided(run: Run, absent: str, earlier: Sequence[Line]) -> bool:
+    """C(absent): the kind and the name."""
     kind, _space, name = absent.partition(" ")
     if kind == "node":
-        return prepared and name in {run.host(one).values["pve_host_name"] for one in run.nodes}
+        names = {run.host(one).values["pve_host_name"] for one in run.nodes}
+        return name in names and _has_any(earlier, awaited.phases("cluster"))
     if kind == "dataset":
         # the node has counted its declared datasets, and those of other nodes do not help
         return False
+    if kind in _DAEMONS:
+        return any(one["id"] == _DAEMONS[kind] for one in earlier)
     if kind == "volume":
         kind, name = "storage", name.partition(":")[0]
-    if kind == "storage" and prepared and name in _storages(run):
+    if kind == "storage" and name in _storages(run) and _has_any(earlier, _BEFORE_STORAGES):
         return True
-    created = [one["subject"].split() for one in changes if one["action"] in ("create", "recreate", "add")]
+    created = [one["subject"].split() for one in earlier if one["action"] in ("create", "recreate", "add")]
     if kind.startswith("ceph_"):
         # file systems and erasure-coded pools bring pools that are named after them
         return any(words[0].startswith("ceph_") and name.startswith(words[-1]) for words in created)
@@ -66,10 +69,40 @@ def _provided(run: Run, absent: str, changes: Sequence[Line], *, prepared: bool)
     return any(words[0] in kinds and words[-1] == name.rpartition(" ")[2] for words in created)
 
 
-def _follows_hook(one: Line, lines: Sequence[Line]) -> bool:
-    """Whether the user's own tasks run before the resources on this host. They may create a dataset or a directory."""
-    hooks = [other for other in lines if (other["step"], other["host"]) == ("hooks", one["host"])]
-    return any(POSITION[hook["id"]] < POSITION[one["id"]] for hook in hooks)
+def _is_awaited(finding: Line, earlier: Sequence[Line]) -> bool:
+    names = finding["new"].get("awaits")
+    # a hook changes its own host
+    relevant = [one for one in earlier if one["step"] != "hooks" or one["host"] == finding["host"]]
+    return isinstance(names, list) and _has_any(relevant, names)
+
+
+def _has_any(lines: Sequence[Line], names: Sequence[str]) -> bool:
+    return any(_matches(one, name) for one in lines for name in names)
+
+
+def _matches(one: Line, name: str) -> bool:
+    """C(name): see C(core/awaited.py). An item that is removed or made anew loses all its options."""
+    if name.startswith(awaited.PHASE):
+        return name.removeprefix(awaited.PHASE) in (one["step"], one["id"], one["id"].partition(".")[0])
+    subject, _colon, option = name.partition(": ")
+    if subject not in (one["subject"], one["subject"].partition(" ")[0]):
+        return False
+    return not option or one["action"] not in ("create", "update") or _differs(option, one["old"], one["new"])
+
+
+def _differs(option: str, old: object, new: object) -> bool:
+    """The option may be nested, as a slot is."""
+    before, after = (side if isinstance(side, Mapping) else {} for side in (old, new))
+    if before.get(option) != after.get(option):
+        return True
+    return any(_differs(option, before.get(key), after.get(key)) for key in {*before, *after})
+
+
+def _is_hidden(finding: Line, lines: Sequence[Line]) -> bool:
+    """Whether its step has a part that cannot be compared yet, and that may be what is missing."""
+    return bool(finding["new"].get("absent")) and any(
+        (one["id"], one["kind"], one["action"]) == (finding["id"], "unknown", "") for one in lines
+    )
 
 
 def _storages(run: Run) -> set[str]:

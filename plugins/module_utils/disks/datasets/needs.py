@@ -15,6 +15,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
+from ...core import awaited
 from ...core.errors import CliError, NotInstalled, Timeout
 from ...core.findings import Finding, missing
 from ...node import storage_file
@@ -50,7 +51,14 @@ def check_storages(
             continue
         problem = f"{missing('dataset', name, plan.future.datasets)} on this node"
         hint = f"{_HINT}, or restrict the storage with nodes"
-        yield Finding(f"storage[{storage['storage']}].pool", problem, hint, pending=True, absent=f"dataset {name}")
+        yield Finding(
+            f"storage[{storage['storage']}].pool",
+            problem,
+            hint,
+            pending=True,
+            absent=f"dataset {name}",
+            awaits=awaited.HOOKS,
+        )
 
 
 def _may_be_importable(machine: Machine, pool: str) -> bool:
@@ -78,7 +86,14 @@ def check_bind_mounts(machine: Machine, plan: Plan, mounts: Collection[Mapping[s
         if not (now and machine.path(now).exists()):
             name = holder.name + path.removeprefix(holder.place)
             problem = f"{path} is neither a dataset nor a directory in {holder.name}"
-            yield Finding(f"container[{mount['vmid']}].mounts", problem, _HINT, pending=True, absent=f"dataset {name}")
+            yield Finding(
+                f"container[{mount['vmid']}].mounts",
+                problem,
+                _HINT,
+                pending=True,
+                absent=f"dataset {name}",
+                awaits=awaited.HOOKS,
+            )
 
 
 def _is_new_here(machine: Machine, vmid: int, path: str, *, here: bool) -> bool:

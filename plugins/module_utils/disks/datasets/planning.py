@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
+from ...core import awaited
 from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, listed, missing
 from ...node.machine import Machine
@@ -91,10 +92,11 @@ def _with_parents(items: Sequence[Wanted], tree: Tree) -> list[Wanted]:
 def _describe_missing_pool(item: Wanted, tree: Tree, expected: Expectations) -> Finding:
     pool = pool_of(item.name)
     if pool in expected.imported_pools:
-        return replace(item.finding("", f"cannot be compared before the pool {pool} is imported"), pending=True)
+        finding = item.finding("", f"cannot be compared before the pool {pool} is imported")
+        return replace(finding, pending=True, awaits=awaited.phases("storage.disks", "backup_server.disks"))
     problem = missing("ZFS pool", pool, [name for name in tree.datasets if not parent_of(name)])
     finding = item.finding("name", problem, "Import it, or declare it in pve_storage_local")
-    return replace(finding, pending=True, absent=f"dataset {pool}")
+    return replace(finding, pending=True, absent=f"dataset {pool}", awaits=awaited.HOOKS)
 
 
 def _compare(machine: Machine, plan: Plan, item: Wanted, current: dict[str, Properties]) -> Create | Update | None:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
+from ...core import awaited
 from ...core.findings import Finding, listed
 from ...node import storage_file
 from ...node.machine import Machine
@@ -75,7 +76,9 @@ def _plan_login(machine: Machine, plan: Plan, login: Login, old: Stored | None, 
         is_connected = bool(connects) or any(one.is_logged_in and one.portal in login.portals for one in sessions)
         # an earlier step may set up the network. A login that has worked must not block the rest of the run.
         is_untested = old != new and not is_connected
-        plan.findings.append(replace(finding, pending=is_untested, warning=not is_untested))
+        plan.findings.append(
+            replace(finding, pending=is_untested, warning=not is_untested, awaits=awaited.phases("network"))
+        )
     if old:
         ends += _drop_portals(machine, plan, login, old, sessions)
     plan.findings += _warn_of_other_portals(machine, login, old, sessions)

@@ -19,6 +19,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ...core import awaited
 from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, listed, missing
 from ...core.kinds import BOOL, SET, VMIDS
@@ -198,7 +199,13 @@ class Pool(Emptied):
                     yield change.finding("vms", f"guest {vmid} is also listed in pool `{owners[vmid]}`")
                 elif pool not in (None, change.key) and not _released(change, vmid, pool, changes):
                     problem = f"guest {vmid} is in pool `{pool}`"
-                    yield change.finding("vms", problem, "Set allow_move: true to move it", pending=True)
+                    yield change.finding(
+                        "vms",
+                        problem,
+                        "Set allow_move: true to move it",
+                        pending=True,
+                        awaits=awaited.guest(vmid, "pool"),
+                    )
 
     def write(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         changed = {*change.to_set, *change.to_unset}

@@ -17,7 +17,7 @@ from dataclasses import replace
 from typing import Any
 from urllib.parse import quote
 
-from ...core import installed, lasting
+from ...core import awaited, installed, lasting
 from ...core.effects import DESTROYS
 from ...core.errors import ConnectionLost, InputError
 from ...core.expiry import describe_expiry
@@ -54,6 +54,12 @@ SECRET = (
         effects=(DESTROYS,),
     ),
 )
+
+
+def _has_directory(api: Any, file: str) -> bool:
+    directory = os.path.dirname(file)
+    comes_with_proxmox = directory in ("/etc/pve", "/etc/pve/priv", "/etc/proxmox-backup")
+    return os.path.isdir(directory) or (comes_with_proxmox and not api.installed)
 
 
 class ApiToken(Held):
@@ -103,8 +109,9 @@ class ApiToken(Held):
             file = change.goal.values.get("secret_file") if new else None
             if file and (refusal := installed.refusal(file)):
                 yield change.finding("secret_file", refusal)
-            elif file and not os.path.isdir(os.path.dirname(file)):
-                yield change.finding("secret_file", f"no directory {os.path.dirname(file)}", pending=True)
+            elif file and not _has_directory(api, file):
+                problem, awaits = f"no directory {os.path.dirname(file)}", (*awaited.HOOKS, *awaited.STORAGES)
+                yield change.finding("secret_file", problem, pending=True, awaits=awaits)
             elif file and lasting.ends_with_job(file):
                 yield change.finding("secret_file", f"{file} {lasting.WITH_THE_JOB}", warning=True)
             if change.key == api.user and "regenerate" in change.to_set:

@@ -163,6 +163,7 @@ class CrushRule(CephResource):
                     f"cannot be {change.action}d: {reason}",
                     "Set another crush_rule for the pool (module ceph_pool)",
                     pending=change.absent,
+                    awaits=tuple(f"ceph_pool {pool}: crush_rule" for pool in change.present.raw["pools"]),
                 )
 
     def explain(self, item: Item, reason: str) -> str | None:

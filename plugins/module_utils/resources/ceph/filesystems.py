@@ -151,7 +151,7 @@ class CephFs(CephResource):
             problem = f"{len(created)} new file systems need as many standby MDS, found {standbys}"
             if len(created) == 1:
                 problem = "a new file system needs a standby MDS, found none"
-            yield change.finding("", problem, "Create an MDS first (module ceph_mds)", pending=True)
+            yield change.finding("", problem, "Create an MDS first (module ceph_mds)", pending=True, absent="MDS")
         for change in changes:
             if change.to_set.get("add_storage"):
                 yield from name_taken(api, change, "add_storage", self._is_on)

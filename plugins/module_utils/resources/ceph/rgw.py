@@ -81,7 +81,7 @@ class _OfGateway(CephResource):
         yield from super().problems(api, changes)
         if changes and not _has_gateway(api):
             yield changes[0].finding(
-                "", "there is no object gateway", "Create one first (module ceph_rgw)", pending=True
+                "", "there is no object gateway", "Create one first (module ceph_rgw)", pending=True, absent="gateway"
             )
 
 

@@ -13,7 +13,7 @@ from ipaddress import ip_network
 from ...core.findings import Finding, listed
 from . import traffic
 from .gaps import Gap, as_yaml, gaps
-from .reachability import API, SSH, Firewall, Node, Packet
+from .reachability import API, OF_NODES, SSH, Firewall, Node, Packet
 from .rules import Rule
 
 
@@ -26,7 +26,11 @@ def check_separation(before: Firewall, after: Firewall) -> Iterator[Finding]:
         problem = f"with nftables, {listed(nodes)} could no longer open connections to the other nodes"
         # an earlier task may still add the rules
         yield Finding(
-            "", problem, f"Put {' and '.join(rules)} first in the rules, or set allow_lockout: true", pending=True
+            "",
+            problem,
+            f"Put {' and '.join(rules)} first in the rules, or set allow_lockout: true",
+            pending=True,
+            awaits=OF_NODES,
         )
 
 

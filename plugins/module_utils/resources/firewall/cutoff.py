@@ -21,7 +21,7 @@ from ..sdn.layout import Layout
 from ..sdn.staging import View
 from . import traffic
 from .gaps import Gap, Network, addresses_of, as_yaml, gaps
-from .reachability import Firewall
+from .reachability import OF_NODES, Firewall
 from .traffic import Features, Need
 
 _NAMED = 5
@@ -146,4 +146,6 @@ def _finding(need: Need, new: list[Gap], guests: list[str]) -> Finding:
     rules = " and ".join(sorted({as_yaml(need, gap.packet.direction) for gap in new}))
     problem = f"{who} would be cut off, because the firewall of {nodes} would drop {need.feature}{new[0].blocker}"
     # an earlier task may still add the rule
-    return Finding("", problem, f"Put {rules} first in the rules, or set allow_disconnect: true", pending=True)
+    return Finding(
+        "", problem, f"Put {rules} first in the rules, or set allow_disconnect: true", pending=True, awaits=OF_NODES
+    )

@@ -12,6 +12,7 @@ from dataclasses import replace
 from typing import Any
 
 from ...api.connection import Api
+from ...core import awaited
 from ...core.changes import Change, Present, Wanted, outcome, refuse
 from ...core.effects import INTERRUPTS
 from ...core.errors import ProxmoxError
@@ -351,7 +352,13 @@ class GuestFirewall(WithLists):
                     own = guest_lists.by_name(item[guest_lists.OPTIONS[name[0]]])
                     problem = missing(_NAMED[name[0]].name, name[1], own)
                     # a clone gets those of its source
-                    yield change.finding(where, problem, "List it for this guest", pending=not change.present)
+                    yield change.finding(
+                        where,
+                        problem,
+                        "List it for this guest",
+                        pending=not change.present,
+                        awaits=awaited.guest(change.key, "clone"),
+                    )
             if change.action != "delete":
                 yield from (finding.inside(change.where) for finding in self._check_effect(api, change))
 

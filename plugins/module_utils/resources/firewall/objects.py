@@ -16,6 +16,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from ...core import awaited
 from ...core.effects import INTERRUPTS
 from ...core.errors import ApiError, ConnectionLost, ProxmoxError
 from ...core.findings import Finding, expected, listed
@@ -109,6 +110,17 @@ def uses(api: Any) -> dict[tuple[type[Resource], str], list[str]]:
     return found
 
 
+def _list_holders(place: str) -> tuple[str, ...]:
+    """Return the changes that may end the use in one of the places of C(uses)."""
+    kind, _space, name = place.rpartition(" of ")[2].rpartition(" ")
+    modules = {"the": "firewall_rule", "security group": f"firewall_group {name}", "IP set": f"firewall_ipset {name}"}
+    if kind in modules:
+        return (modules[kind],)
+    if kind == "node":
+        return ("firewall_node_rule",)
+    return f"guest_firewall {name}", *awaited.guest(name, "vmid")
+
+
 def _of_guest(api: Any, path: str) -> Iterator[tuple[str, type[Resource], str]]:
     """What a guest names of the cluster. Its own aliases and IP sets hide those with the same name."""
     ipsets = [row["name"] for row in api.get(f"{path}/ipset")]
@@ -136,7 +148,8 @@ class _Named(FirewallResource):
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         removed = {change.key: change for change in changes if change.action == "delete" and change.wanted}
         for name, places in self.users(api, list(removed)).items() if removed else ():
-            yield removed[name].finding("", f"cannot be deleted: used by {listed(places[:3])}", pending=True)
+            problem = f"cannot be deleted: used by {listed(places[:3])}"
+            yield removed[name].finding("", problem, pending=True, awaits=_list_holders(places[0]))
         yield from super().problems(api, changes)
 
 

@@ -106,7 +106,10 @@ class FirewallOptions(FirewallResource, Settings):
         yield from super().problems(api, changes)
         for change in changes:
             if change.to_set.get("trial"):
-                yield from (change.finding("trial", *one, pending=True) for one in self._nftables(api))
+                for problem, hint in self._nftables(api):
+                    yield change.finding(
+                        "trial", problem, hint, pending=True, awaits=("firewall_node_options: nftables",)
+                    )
 
     @staticmethod
     def _nftables(api: Any) -> Iterable[tuple[str, str]]:

@@ -30,6 +30,8 @@ from .rules import MACROS, NAME, Rule, check, shown
 # What this collection connects to
 SSH, API = 22, 8006
 MANAGED = (API, 3128, SSH)
+# Each node compares its own, so a plan has their changes only as lines
+OF_NODES = ("firewall_node_rule", "firewall_node_options")
 MIGRATION = range(60000, 60051)
 _SERVICES = {"ssh": 22, "domain": 53, "bootps": 67, "bootpc": 68, "bgp": 179}
 _PROTOCOLS = {"6": "tcp", "17": "udp", "ospf": "89", "ospfigp": "89", "vrrp": "112"}
@@ -273,4 +275,4 @@ def newly_locked_out(
                 advice = managed if port in MANAGED else f"Accept TCP port {port} with a rule"
                 problem = f"{source} would no longer reach TCP port {port} of {listed(names)}: {reason}"
                 # an earlier task may still open a way in
-                yield Finding("", problem, f"{advice}, or set allow_lockout: true", pending=True)
+                yield Finding("", problem, f"{advice}, or set allow_lockout: true", pending=True, awaits=OF_NODES)

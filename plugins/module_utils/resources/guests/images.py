@@ -14,13 +14,14 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, ClassVar
 
+from ...core import awaited
 from ...core.errors import ApiError
 from ...core.findings import Finding, listed, missing
 from ...core.kinds import BOOL, DIRECTORIES, SET
 from ...core.resource import Field, Item, Reference, Resource, Variant
 from ...guests.storages import INACTIVE_HINT
 from ...view.cluster import ClusterView
-from .. import guest_references, many_at_once
+from .. import guest_references, in_use, many_at_once
 from ..cluster import Node
 from ..storage import Storage
 from .image_files import unpack
@@ -313,7 +314,7 @@ class GuestImage(Resource):
         yield from super().problems(api, changes)
         removed = {change.key: change for change in changes if change.action == "delete" and change.wanted}
         for key, users in (self.users(api, list(removed)) if removed else {}).items():
-            yield removed[key].finding("", f"cannot be removed: used by {listed(users)}", pending=removed[key].absent)
+            yield from in_use.list_file_uses(api, removed[key], users)
         storages, expected = Storages(api, self._inactive), api.expected(Storage)
         templates: dict[str, set[str]] = {}
         for change in changes:
@@ -324,13 +325,29 @@ class GuestImage(Resource):
                 continue
             if not storages.accepts(storage, change.label):
                 hint = f"Add {change.label} to its content"
-                yield change.finding("storage", f"`{storage}` does not accept type {change.label}", hint, pending=True)
+                yield change.finding(
+                    "storage",
+                    f"`{storage}` does not accept type {change.label}",
+                    hint,
+                    pending=True,
+                    awaits=awaited.STORAGES,
+                )
                 continue
             nodes = _lacking(change, storages)
             if away := sorted(set(nodes) - set(storages.nodes(storage))):
-                yield change.finding("nodes", f"storage `{storage}` is not available on {listed(away)}", pending=True)
+                yield change.finding(
+                    "nodes",
+                    f"storage `{storage}` is not available on {listed(away)}",
+                    pending=True,
+                    awaits=(*awaited.STORAGES, *awaited.phases("cluster")),
+                )
             elif not nodes:
-                yield change.finding("storage", f"`{storage}` is disabled, or its nodes are offline", pending=True)
+                yield change.finding(
+                    "storage",
+                    f"`{storage}` is disabled, or its nodes are offline",
+                    pending=True,
+                    awaits=awaited.STORAGES,
+                )
             elif not (change.goal.values.get("url") or change.goal.values.get("reference")):
                 yield from self._without_url(api, change, name, nodes, templates)
 

@@ -16,7 +16,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from ...core import identifiers
+from ...core import awaited, identifiers
 from ...core.changes import outcome, read_present
 from ...core.effects import INTERRUPTS
 from ...core.errors import ApiError
@@ -121,7 +121,8 @@ class HaGroup(_OnNodes):
         removed = {change.key: change for change in changes if change.action == "delete"}
         for group, change in removed.items():
             for sid in ClusterView(api).list_ha_group(group):
-                yield change.finding("", f"cannot be deleted: used by HA resource '{sid}'", pending=True)
+                awaits = (f"ha_resource {sid}: group", *awaited.guest(sid.partition(":")[2], "vmid"))
+                yield change.finding("", f"cannot be deleted: used by HA resource '{sid}'", pending=True, awaits=awaits)
         for change in changes:
             if change.action != "delete" and {*change.to_set, *change.to_unset} != {"comment"}:
                 yield from recovery_holds.check_ha_change(api, change, partial(self._has_member, api, change.key))
@@ -214,7 +215,9 @@ class HaResource(Resource):
                 guest = view.guests.get(change.key.partition(":")[2])
                 if guest and guest.ha_state == "error":
                     problem = "the guest is in error state, in which Proxmox refuses this change"
-                    yield replace(change.finding("", problem, _IN_ERROR), pending=True)
+                    yield replace(
+                        change.finding("", problem, _IN_ERROR), pending=True, awaits=awaited.guest(guest.vmid, "vmid")
+                    )
 
     @staticmethod
     def _may_move(api: Any, change: Any, sid: str, _node: str) -> bool:
@@ -350,7 +353,7 @@ class HaRule(_OnNodes):
         for name, problem in dict.fromkeys(affinity.conflicts(rules)):
             if name in written:
                 yield written[name].finding("", problem)
-        for name, problem in affinity.too_few_nodes(rules, Node().names(api)):
+        for name, problem in affinity.too_few_nodes(rules, Node().names(api) | api.expected(Node)):
             if name in written:
                 # more nodes may join before the rule is created
                 yield written[name].finding("", problem, pending=True)

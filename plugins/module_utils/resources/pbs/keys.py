@@ -101,7 +101,7 @@ class EncryptionKey(BackupServerResource):
                 problem = f"the server has another key, with the fingerprint {change.present.raw['fingerprint']}"
                 yield change.finding("key", problem, "Add this one under another ID")
             elif change.action == "delete" and (users := self.users(api, [change.key]).get(change.key)):
-                yield change.finding("", f"used by {listed(users)}", pending=True)
+                yield change.finding("", f"used by {listed(users)}", pending=True, awaits=("pbs_sync_job",))
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         api.post(self.path, id=change.key, key=form["key"])

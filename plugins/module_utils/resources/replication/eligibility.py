@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from ...api.connection import Api
+from ...core import awaited
 from ...core.changes import Change
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
@@ -63,7 +64,7 @@ def _check_target(
         if not (api.memory and api.memory.repairs):
             problem = f"the job would fail, because {target} lacks the storage of {slot} on {place}"
             hint = f"Create the pool on {target} and add it to nodes of the storage, or choose another target"
-            yield change.finding("target", problem, hint, pending=True)
+            yield change.finding("target", problem, hint, pending=True, awaits=awaited.phases("storage"))
 
 
 def predict_node(api: Api, vmid: str) -> str:

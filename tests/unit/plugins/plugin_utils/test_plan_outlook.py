@@ -8,6 +8,7 @@ import json
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import awaited
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
@@ -36,9 +37,13 @@ def change(subject, step="resources.cluster"):
     return line(STEPS[step], "pve1", Change("create", subject))
 
 
-def pending(absent=""):
+def update(subject, old, new, action="update"):
+    return line(STEPS["resources.cluster"], "pve1", Change(action, subject, old=old, new=new))
+
+
+def pending(absent="", awaits=()):
     found = remark(STEPS["resources.cluster"], "pve1", "something is missing", "problem", "pending")
-    return found | {"new": {"absent": absent} if absent else {}}
+    return found | {"new": {"absent": absent, "awaits": list(awaits)}}
 
 
 @pytest.mark.parametrize(
@@ -51,20 +56,50 @@ def pending(absent=""):
         ("volume tank:iso/a.iso", [change("the settings", "host.install")], ["unknown"]),
         ("volume local:iso/a.iso", [change("storage nas")], ["problem"]),
         ("dataset tank/a", [change("dataset tank/a", "storage.datasets")], ["problem"]),
-        ("dataset tank/a", [change("hooks/zfs.yml", "before_resources.tasks")], ["unknown"]),
-        ("dataset tank/a", [change("hooks/zfs.yml", "after_resources.tasks")], ["problem"]),
         ("group ops", [change("pool ops")], ["problem"]),
         ("guest 900", [change("vm 900")], []),
         ("ceph_pool cold-data", [change("ceph_pool cold", "ceph.osds")], []),
         ("token ci@pve!a", [remark(STEPS["resources.cluster"], "pve1", "the API tokens", "unknown")], ["unknown"]),
         ("", [change("vm 900")], ["problem"]),
-        ("", [change("MDS", "ceph.osds")], ["unknown"]),
+        ("", [change("MDS", "ceph.osds")], ["problem"]),
+        ("", [remark(STEPS["resources.cluster"], "pve1", "the API tokens", "unknown")], ["problem"]),
+        ("MDS", [change("MDS", "ceph.metadata_server")], []),
+        ("MDS", [change("OSD", "ceph.osds")], ["problem"]),
+        ("storage tank", [change("the network", "network.change")], ["problem"]),
+        ("guest 900", [change("vm 900", "templates.finish")], ["problem"]),
     ],
 )
 def test_what_is_missing_fails_unless_the_run_provides_it(absent, others, kinds):
     local = [{"name": "tank", "type": "zfs", "devices": ["/dev/sdb"]}]
     lines = comparison.collect(run([*others, pending(absent)], pve_storage_local=local))
     assert [one["kind"] for one in lines if one["action"] == "pending"] == kinds
+
+
+DISKS = {"scsi0": {"storage": "nas"}, "scsi1": {"storage": "nas"}}
+MOVED = update("vm 101", {"disks": DISKS}, {"disks": DISKS | {"scsi1": {"storage": "tank"}}})
+
+
+@pytest.mark.parametrize(
+    ("awaits", "other", "kind"),
+    [
+        (awaited.HOOKS, change("hooks/zfs.yml", "before_resources.tasks"), "unknown"),
+        (awaited.HOOKS, change("hooks/zfs.yml", "after_resources.tasks"), "problem"),
+        (awaited.phases("network"), change("the network", "network.change"), "unknown"),
+        (awaited.phases("network"), change("group ops"), "problem"),
+        (["firewall_node_rule"], change("firewall_node_rule pve1", "node_options.node"), "problem"),
+        (["firewall_rule"], change("firewall_rule"), "unknown"),
+        (awaited.guest(101, "scsi1"), MOVED, "unknown"),
+        (awaited.guest(101, "scsi0"), MOVED, "problem"),
+        (awaited.guest(102, "scsi1"), MOVED, "problem"),
+        (awaited.guest(101, "pool"), update("vm 101", {"memory": 512}, {"memory": 1024}), "problem"),
+        (awaited.guest(101, "pool"), update("vm 101", {"memory": 512}, {}, "delete"), "unknown"),
+        (["ha_resource vm:101: group"], update("ha_resource vm:101", {"group": "a"}, {"group": "b"}), "unknown"),
+    ],
+)
+def test_only_the_change_that_a_finding_names_makes_it_uncertain(awaits, other, kind):
+    (call,) = tasks.task(run(comparison.collect(run([other, pending(awaits=awaits)]))), "outlook.plan").calls
+    assert [one["kind"] for one in call.returns["lines"] if one["action"] == "pending"] == [kind]
+    assert call.returns["last_line"].startswith("site.yml may fail" if kind == "unknown" else "site.yml would fail")
 
 
 @pytest.mark.parametrize(

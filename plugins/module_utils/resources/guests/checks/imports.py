@@ -27,7 +27,8 @@ def check_imported_vm(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     try:
         description = view.describe_import(node, volume)
     except ApiError as error:
-        yield plan.refuse_for_now("source", f"cannot read {volume} on {node}: {error.reason}")
+        problem = f"cannot read {volume} on {node}: {error.reason}"
+        yield plan.refuse_for_now("source", problem, absent=f"volume {volume}", awaits=("guest_image",))
         return
     warnings = description.get("warnings")
     if not isinstance(warnings, list):

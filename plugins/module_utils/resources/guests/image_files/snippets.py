@@ -10,11 +10,12 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ....api.connection import Api
+from ....core import awaited
 from ....core.changes import Change
 from ....core.findings import Finding, listed
 from ....core.kinds import TEXT
 from ....core.resource import Field, Reference, Resource
-from ... import guest_references
+from ... import guest_references, in_use
 from ...guest_references import GuestUse
 from ...storage import Storage
 from ..images import Storages
@@ -126,7 +127,7 @@ class GuestSnippet(Resource):
             elif change.to_set and set(_get_copies(change).values()) - {change.to_set["content"]}:
                 edited[change.key] = change
         for key, users in self.users(api, list(removed)).items():
-            yield removed[key].finding("", f"cannot be removed: used by {listed(users)}", pending=removed[key].absent)
+            yield from in_use.list_file_uses(api, removed[key], users)
         for key, users in _find_users(api, list(edited), guest_references.list_instance_snippets).items():
             problem = f"{NEW_INSTANCE} of {listed(users)}, unless the instance ID is fixed"
             yield edited[key].finding("content", problem, warning=True)
@@ -171,9 +172,13 @@ def _check_storage(api: Api, storages: Storages, change: Change) -> Iterator[Fin
         return
     elif not storages.accepts(storage, "snippets"):
         hint = "Add snippets to its content"
-        yield change.finding("storage", f"`{storage}` does not accept snippets", hint, pending=True)
+        yield change.finding(
+            "storage", f"`{storage}` does not accept snippets", hint, pending=True, awaits=awaited.STORAGES
+        )
     elif not storages.nodes(storage):
-        yield change.finding("storage", f"`{storage}` is disabled, or its nodes are offline", pending=True)
+        yield change.finding(
+            "storage", f"`{storage}` is disabled, or its nodes are offline", pending=True, awaits=awaited.STORAGES
+        )
 
 
 def _get_copies(change: Change) -> Mapping[str, str]:

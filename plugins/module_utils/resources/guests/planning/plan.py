@@ -96,9 +96,11 @@ class GuestPlan:
     def warn(self, option: str, problem: str, hint: str = "", *, general: str = "") -> Finding:
         return Finding(option, problem, hint, warning=True, general=general).inside(self.where)
 
-    def refuse_for_now(self, option: str, problem: str, hint: str = "", *, absent: str = "") -> Finding:
+    def refuse_for_now(
+        self, option: str, problem: str, hint: str = "", *, absent: str = "", awaits: tuple[str, ...] = ()
+    ) -> Finding:
         """In check mode, this is a warning, because an earlier task may still provide what is missing."""
-        return Finding(option, problem, hint, pending=True, absent=absent).inside(self.where)
+        return Finding(option, problem, hint, pending=True, absent=absent, awaits=awaits).inside(self.where)
 
     def only_describes(self, path: str) -> bool:
         """Return whether an option may only say what somebody has configured inside the existing guest."""

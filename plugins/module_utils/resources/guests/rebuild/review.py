@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 
 from ....api.connection import Api
+from ....core import awaited
 from ....core.changes import Change
 from ....core.findings import Finding
 from ....guests.guest import BACKUP_LOCK
@@ -86,7 +87,7 @@ def _review_replacement(
     yield from _review_replication(api, rebuild, plan, volumes)
     for option, volume in volumes.items():
         if volume.error:
-            yield Finding(option, volume.error, pending=True)
+            yield Finding(option, volume.error, pending=True, awaits=awaited.STORAGES)
 
 
 def _read_clone_source(

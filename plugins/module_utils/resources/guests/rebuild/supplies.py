@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ....core import awaited
 from ....core.errors import ProxmoxError
 from ....core.findings import Finding, missing
 from ....guests.devices import find_storage
@@ -33,7 +34,9 @@ def check_bridges(rebuild: Rebuild, plan: GuestPlan, source: GuestOptions, view:
         known.update(view.read_bridges(node))
     for option, bridge in bridges.items():
         if bridge not in known:
-            yield Finding(option, f"{missing('bridge', bridge, known)} on {node}", pending=True)
+            yield Finding(
+                option, f"{missing('bridge', bridge, known)} on {node}", pending=True, awaits=awaited.phases("network")
+            )
 
 
 def _list_bridges(options: GuestOptions) -> dict[str, str]:
@@ -68,7 +71,7 @@ def _check_path(view: ClusterView, node: str, option: str, path: str) -> Iterato
         if path.startswith("/"):
             NodeFiles(view.api).work(node, 'stat -L "$1"', path)
     except ProxmoxError as error:
-        yield Finding(option, error.message.removesuffix("."), pending=True)
+        yield Finding(option, error.message.removesuffix("."), pending=True, awaits=(*awaited.HOOKS, *awaited.STORAGES))
 
 
 def check_mappings(guest: GuestOptions, view: ClusterView) -> Iterator[Finding]:
