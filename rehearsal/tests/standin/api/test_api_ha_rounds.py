@@ -7,7 +7,7 @@ import os
 import time
 
 import pytest
-from pvestandin import dispatch, guests, ha, maintenance, paths, pvefiles, registry, tasks
+from pvestandin import dispatch, guest_volumes, guests, ha, maintenance, paths, pvefiles, registry, tasks
 
 NODES = ("pve1", "pve2")
 GUESTS = {"vm:310": "/nodes/pve1/qemu/310", "ct:320": "/nodes/pve1/lxc/320"}
@@ -155,3 +155,21 @@ def test_round_does_nothing_while_no_node_is_online(rounds, node, quorate):
     assert ha.manager_status() == {}
     node.write(".members", connected)
     assert rounds("vm:310", 2)[-1] == ("started", "started", "pve1", "pve1", True)
+
+
+def test_container_stays_if_the_target_lacks_its_storage(node, rounds):
+    node.write("storage.cfg", "lvmthin: thin\n\tvgname pve\n\tthinpool data\n\tcontent rootdir\n\tnodes pve1\n")
+    node.write("nodes/pve1/lxc/320.conf", "hostname: dns\nrootfs: thin:vm-320-disk-0,size=1G\n")
+    guest_volumes.provide("lxc", "pve1", "320")
+    call("POST", f"{GUESTS['ct:320']}/migrate", target="pve2", restart=1)
+    assert rounds("ct:320", 5)[-1][2:] == ("pve1", "pve1", True)
+
+
+@pytest.mark.parametrize(("file", "starts"), [("interfaces", True), ("interfaces.d/own", True), ("other", False)])
+def test_start_needs_the_bridge(node, rounds, file, starts):
+    paths.at("/etc/network/interfaces.d").mkdir(parents=True, exist_ok=True)
+    paths.at("/etc/network/interfaces").write_text("iface vmbr0 inet manual\n\tbridge-ports none\n")
+    paths.at(f"/etc/network/{file}").write_text("iface vmbr1 inet manual\n\tbridge-ports none\n")
+    node.write("nodes/pve1/qemu-server/310.conf", "name: shop\nnet0: virtio=BC:24:11:00:00:01,bridge=vmbr1\n")
+    guests.switch(310, False)
+    assert rounds("vm:310", 3)[-1][-1] is starts

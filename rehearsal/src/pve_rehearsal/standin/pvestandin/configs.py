@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 
-from . import containers, devices, faults, guest_volumes, guests, passwords, paths, pvefiles, tasks, usercfg
+from . import bridges, containers, devices, faults, guest_volumes, guests, passwords, paths, pvefiles, tasks, usercfg
 from .devices import Config
 from .errors import ApiError, Failure, bad_parameters
 from .filelock import file_lock
@@ -260,6 +260,7 @@ def start(of: str, node: str, vmid: str) -> None:
     _apply(sort, guest, set(split_list(guest.pending.pop("delete", ""))), lambda _key: True)
     guests.write(node, vmid, guest, of)
     guest_volumes.activate(of, guest.current)
+    bridges.require(guest.current)
     guests.switch(vmid, True)
 
 

@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from . import containers, devices, guests, identities, paths, pvefiles, replicating
+from . import bridges, containers, devices, guests, identities, paths, pvefiles, replicating
 from .api import replication
 from .devices import Config
 from .errors import Failure
@@ -80,8 +80,9 @@ def _is_mapped(family: str, name: str, node: str) -> bool:
     return bool(section and re.search(rf"\bnode={re.escape(node)}\b", section[1]))
 
 
-def unavailable_storages(sections: Sections, current: Config, node: str) -> list[str]:
-    drives = [devices.parse(str(current[key]))[0] for key in current if devices.VOLUMES["qemu"].fullmatch(key)]
+def unavailable_storages(sections: Sections, current: Config, node: str, of: str = "qemu") -> list[str]:
+    slots = [key for key in current if devices.VOLUMES[of].fullmatch(key) or key.startswith("unused")]
+    drives = [devices.parse(str(current[slot]))[0] for slot in slots]
     names = {volid.partition(":")[0] for volid in drives if ":" in volid} & sections.ids.keys()
     return sorted(
         name
@@ -165,14 +166,16 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     job = _job(vmid, target)
     refusals = _refusals(guest, running, with_disks, bool(job)) if of == "qemu" else []
     refusals += _storage_refusals(of, guest, running and of == "qemu", bool(job), storages)
-    if of == "qemu" and not storages:
-        for name in unavailable_storages(storage.read(), guest.current, target):
+    if not storages:
+        for name in unavailable_storages(storage.read(), guest.current, target, of):
             raise Failure(f"storage '{name}' is not available on node '{target}'")
     bound = resources(guest.current, running=running)[0] if of == "qemu" else []
     for line in [*refusals, *([f"can't migrate VM which uses local devices: {', '.join(bound)}"] if bound else [])]:
         _log(line)
     if refusals or bound:
         raise Failure("migration aborted")
+    if running and of == "qemu":
+        _require_bridges(guest.current, target)
     if error := replication.run_to(vmid, target):
         _log(f"ERROR: {error}")
         raise Failure("migration aborted")
@@ -193,6 +196,21 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     if running:
         start(of, target, vmid)
     _log("migration finished successfully")
+
+
+def _require_bridges(current: Config, target: str) -> None:
+    """A live migration starts the VM on its target first. If that fails, the VM keeps running where it is."""
+    from .dispatch import Call, answer  # the dispatcher imports the handlers that call this
+    from .registry import load
+
+    load()
+    listed = answer(Call("GET", f"/nodes/{target}/network", {"type": "any_bridge"}, "root@pam")).data or ()
+    there = {row["iface"] for row in listed}
+    # the API does not list the bridges of included files, which the target is taken to have, too
+    for bridge in bridges.list_used(current) if there else ():
+        if bridge not in there and not bridges.is_included(bridge):
+            _log(f"ERROR: online migrate failure - bridge '{bridge}' does not exist")
+            raise Failure("migration problems")
 
 
 def _note_formats(guest: Guest) -> None:

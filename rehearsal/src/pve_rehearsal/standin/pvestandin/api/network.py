@@ -1,8 +1,8 @@
 """/nodes/{node}/network (PVE/API2/Network.pm).
 
 Changes are staged in /etc/network/interfaces.new; PUT on the list moves that into place, writes what SDN wants, and runs
-ifreload. Networks that SDN makes are not listed here. Proxmox also refuses an ifupdown2 that is not its own build; here
-Debian's must do.
+ifreload. Of what SDN makes, only the VNets are listed, with the filter any_bridge. Proxmox also refuses an ifupdown2 that
+is not its own build; here Debian's must do.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from .. import interfaces, links, network_sdn, paths, programs, tasks
+from .. import bridges, interfaces, links, network_sdn, paths, programs, tasks
 from ..errors import Failure, bad_parameters
 from ..filelock import file_lock
 from ..interfaces.model import PORT_KEYS, Interface
@@ -30,7 +30,8 @@ def index(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
     ctx.attributes["changes"] = interfaces.changes()
     found.pop("lo", None)
     allowed, others = Permissions(), _altnames()
-    return [
+    vnets = bridges.list_vnets() if params.get("type") == "any_bridge" else []
+    return [{"iface": name, "type": "vnet", "active": 1} for name in vnets] + [
         {**interface, "iface": name, **_other_names(name, others)}
         for name, interface in sorted(found.items(), key=lambda item: item[1].get("priority", 1 << 30))
         if _wanted(interface.get("type"), params.get("type"))
