@@ -14,6 +14,7 @@ from typing import Any
 from ..api.connection import Api
 from ..ceph.connection import Ceph
 from ..ceph.sparing import Daemons
+from ..cluster.attendance import Attendance
 from ..core import wording
 from ..core.changes import judge
 from ..core.effects import Change, Declared
@@ -60,7 +61,10 @@ def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict
         # after a boot, Proxmox VE starts guests itself
         checks.patiently(module, lambda deadline: checks.until_idle(api, machine.hostname, deadline))
         work = _enter if module.params["state"] == "present" else _leave
+        attendance = Attendance(machine)
         result = work(module, api, record, Daemons(ceph, machine.hostname, module.warn) if ceph else None)
+        if result["changed"] and not module.check_mode:
+            attendance.require_same(f"Check the cluster with verify.yml before you go on with {machine.hostname}.")
     noted = record.read().nodes.get(machine.hostname)
     result["maintenance"] = noted and {"owner": noted.owner, "reason": noted.reason, "since": moment(noted.since)}
     return result
@@ -136,6 +140,8 @@ def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
             daemons.until_healthy(params["accept"], Deadline(params["patience"]), release=release)
         require_reader()
         judge(module, back.carry_out(params["timeout"]))
+        if changed:
+            back.require_goal()
         _note(record, None)
     result = _result(changed, back.steps, [], active=changed or back.active or bool(stays))
     if not changed:

@@ -136,9 +136,18 @@ class Drain:
         if moved := {step.guest.sid for step in self.steps if step.managed}:
             await_settled(self._api, Deadline(timeout), lambda sid, _service: sid in moved)
             self._manager.require_started(moved)
+        self._require_goal()
         places = {vmid: guest.node for vmid, guest in self._view.fresh().guests.items()}
         self.steps = [replace(one, target=places.get(one.guest.vmid)) if one.managed else one for one in self.steps]
         return list(self._manager.forgotten(moved)) if moved else []
+
+    def _require_goal(self) -> None:
+        """The node is going to be rebooted or turned off."""
+        node = self._machine.hostname
+        if running := [guest.title for guest in self._guests.running() if int(guest.vmid) not in self.kept]:
+            raise ProxmoxError(f"{node} runs {listed(running)} again")
+        if self.ha and node not in self._view.fresh().list_drained_by_ha():
+            raise ProxmoxError(f"{node} has left the maintenance mode of the HA manager")
 
     def _until_gone(self, staying: Collection[int], timeout: float) -> None:
         """C(timeout) counts for each guest. A container that the HA manager has shut down has not left yet."""
@@ -230,6 +239,18 @@ class Return:
             raise
         self._bring(self.steps, timeout)
         return warnings
+
+    def require_goal(self) -> None:
+        """A guest that was refused has had its finding, and keeps its tag."""
+        view, node = self._view.fresh(), self._guests.node
+        returned = {step.guest.vmid for step in self.steps}
+        problems = [f"{guest.title} is not back" for guest in Guests(view, node, {}).tagged() if guest.vmid in returned]
+        if self._closed and node in view.list_drained_by_ha():
+            problems.append("it is still in the maintenance mode of the HA manager")
+        if problems:
+            raise ProxmoxError(
+                f"The maintenance of {node} has not ended: {listed(problems)}.", hint="Run again.", changed=True
+            )
 
     def _bring(self, steps: list[GuestChange], timeout: float) -> None:
         come_back = partial(self._guests.come_back, seconds=timeout)

@@ -210,6 +210,11 @@ class Removal:
         up = {int(one["osd"]) for one in self.ceph.command("osd dump")["osds"] if one["up"]}
         if running := [f"osd.{number}" for number in self.daemons.osds if number in up]:
             yield Finding("ceph", f"{listed(running)} of {self.node} is running", "Is the node really off?")
+        for row in self.ceph.command("osd metadata"):
+            number, home = int(row["id"]), row.get("hostname")
+            if number in self.daemons.osds and home in self.local.members and home not in (self.node, *self.others):
+                problem = f"osd.{number} would be purged, because the CRUSH map has it on {self.node}, but its disk is in {home}"
+                yield Finding("ceph", problem, f"Run 'ceph osd crush move osd.{number} host={home}'")
         yield from self._of_pools(self.ceph, self.daemons)
         quorum = self.ceph.command("quorum_status")
         rest = [one["name"] for one in quorum["monmap"]["mons"] if one["name"] != self.node]

@@ -70,7 +70,7 @@ class ConfigStash:
                 self.complete(vmid, entry)
             elif begun and begun.node not in lost:
                 problem = f"the restore of guest {vmid} has to wait for {begun.node}"
-                self._ledger.leave_unfinished(problem, advice(begun.node))
+                self._ledger.leave_unfinished(vmid, problem, advice(begun.node))
             elif begun:
                 # only the stub of the restore is there
                 self._machine.path(begun.file).unlink(missing_ok=True)

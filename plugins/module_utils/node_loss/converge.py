@@ -13,6 +13,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..api.connection import Api
 from ..ceph.connection import Ceph
+from ..cluster.attendance import Attendance
 from ..cluster.membership import await_quorum
 from ..core import identifiers, wording
 from ..core.changes import judge
@@ -29,8 +30,6 @@ from .outage import Outage, Request
 from .rescue import MOVE, RESTORE
 from .run import Recovery
 
-# corosync forms a new membership after the removal of a node
-_QUORUM_SECONDS = 30
 _NAMES: dict[str, Any] = {"type": "list", "elements": "str", "default": []}
 ARGUMENTS: dict[str, Any] = {
     "nodes": {"type": "list", "elements": "str", "required": True},
@@ -79,6 +78,7 @@ def converge(module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | Non
     request, local = _read_request(module.params, machine), await_quorum(machine, 0)
     if not local.listed:
         raise InputError(f"{machine.hostname} is not in a cluster. To restore its guests, use playbooks/restore.yml.")
+    attendance = Attendance(machine)
     outage, ledger = Outage(ClusterView(api, machine), request), Ledger(machine, is_preview=module.check_mode)
     known = set(ledger.state.rejoining), set(ledger.state.guests)
     judge(module, [*fencing.check_names(outage, local, *known), *fencing.check_quorum(outage, local)])
@@ -108,9 +108,8 @@ def converge(module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | Non
         finally:
             judge(module, ledger.findings)
         result = _describe(recovery, ledger)
-        if not (module.check_mode or await_quorum(machine, _QUORUM_SECONDS).quorate):
-            # it has then taken the other nodes for offline, and may have found nothing to do
-            ledger.unfinished.append(f"{machine.hostname} has lost its quorum during the run")
+        if not module.check_mode:
+            ledger.unfinished += attendance.list_changes(counts_returns=True)
         result["unnamed"] = [node for node in outage.list_absent_nodes() if node not in ledger.state.rejoining]
         unfinished = recovery.list_unfinished()
         if unfinished and not (module.check_mode or request.is_rejoining):
@@ -125,6 +124,7 @@ def _describe(recovery: Recovery, ledger: Ledger) -> dict[str, Any]:
     rescues = recovery.list_rescues()
     result: dict[str, Any] = {"changed": bool(ledger.changes), "changes": ledger.changes, "kept": ledger.kept}
     result["guests"] = [rescue.as_dict() for rescue in rescues]
+    result["waiting"] = recovery.waiting
     moved = [rescue for rescue in rescues if rescue.node != rescue.guest.node and not rescue.failure]
     result["diff"] = {
         "before": {rescue.guest.title: rescue.guest.node for rescue in moved},

@@ -23,6 +23,7 @@ class Ledger:
     """In a preview, the record only changes in memory. C(kept): by node, the volumes that guests have left behind.
 
     C(unfinished): what a later run may still achieve. This run then fails at its end.
+    C(obstacles): by VMID or node, what this run has tried in vain to release its entry.
     """
 
     def __init__(self, machine: Machine, *, is_preview: bool) -> None:
@@ -32,6 +33,7 @@ class Ledger:
         self.findings: list[Finding] = []
         self.kept: dict[str, list[str]] = {}
         self.unfinished: list[str] = []
+        self.obstacles: dict[str, Finding] = {}
 
     @contextlib.contextmanager
     def editing(self) -> Iterator[losses.State]:
@@ -60,6 +62,10 @@ class Ledger:
     def warn(self, problem: str, hint: str = "") -> None:
         self.findings.append(Finding("", problem, hint, warning=True))
 
-    def leave_unfinished(self, problem: str, hint: str) -> None:
+    def note_obstacle(self, entry: str, problem: str, hint: str) -> None:
         self.warn(problem, hint)
+        self.obstacles[entry] = Finding("", problem)
+
+    def leave_unfinished(self, entry: str, problem: str, hint: str) -> None:
+        self.note_obstacle(entry, problem, hint)
         self.unfinished.append(problem)

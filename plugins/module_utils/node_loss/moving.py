@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from ..control import ha, power
+from ..control import ha, power, volumes
 from ..control.start_order import Start, group_by_order, start_in_order
 from ..core import wording, workers
 from ..core.errors import ApiError, ProxmoxError, TaskError
@@ -23,7 +23,6 @@ from ..guests.needs import Needs
 from ..lease.losses import Affected
 from ..maintenance.config_text import move_config, rewrite_config
 from ..resources.backups.catalog import reason
-from ..resources.replication import copies as replica_copies
 from ..restores import restoring
 from ..restores.journal import Entry
 from ..restores.planning import Job
@@ -217,7 +216,7 @@ class Mover:
         for volume in (volume for volume in job.saved.allocated if volume.cloud_init):
             for stored in ClusterView(self._api).list_volumes(job.node, job.layout.placed[volume.slot], vmid=job.vmid):
                 if CLOUD_INIT_VOLUME.search(stored.id):
-                    replica_copies.delete(self._api, job.node, stored.id)
+                    volumes.free(self._api, job.node, stored.id)
 
     def _start(self, rescue: Rescue) -> bool:
         if rescue.failure:

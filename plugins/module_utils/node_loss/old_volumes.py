@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
+from ..control.volumes import advise_freeing, free
 from ..core import wording
 from ..core.effects import Declared
 from ..core.errors import ProxmoxError
@@ -60,13 +61,12 @@ class OldVolumes:
     def _free_cloud_init_drive(self, guest: Guest, storage: Storage, volume: str) -> None:
         if self._is_in_use(storage, volume) or self._outage.is_being_changed(guest):
             return
-        path = f"/nodes/{self._node}/storage/{storage.name}/content/{volume}"
         try:
             if any(found.id == volume for found in self._list_volumes(storage, guest)):
-                self._ledger.make(self._describe("free", volume), partial(self._outage.api.delete, path))
+                self._ledger.make(self._describe("free", volume), partial(free, self._outage.api, self._node, volume))
         except ProxmoxError as error:
             problem = f"{guest.title} may not migrate to {self._node}, because {volume} stays there: {reason(error)}"
-            self._ledger.warn(problem, "Remove it there with 'pvesm free'")
+            self._ledger.warn(problem, advise_freeing(self._view, self._node, [volume], "To remove it,"))
 
     def _describe(self, action: str, volume: str) -> Declared:
         values = {"action": action, "item": volume, "node": self._node}

@@ -104,36 +104,26 @@ class Release:
             doubts.append(reason(error))
         if doubts:
             problem = f"the old volumes of {guest.title} on {node} cannot be set aside: {listed(doubts)}"
-            self._ledger.leave_unfinished(problem, "Its replication to that node stays paused")
+            self._ledger.leave_unfinished(guest.vmid, problem, "Its replication to that node stays paused")
         return False
 
     def _is_ready(self, node: str) -> bool:
         """Return whether HA may move guests to a node. A container would be down during the whole first replication."""
-        for vmid, guest in self._state.guests.items():
+        for guest in self._state.guests.values():
             if node in guest.outdated or (guest.origin == node and (guest.parked or guest.ha_state)):
-                self._warn_of_other_recovery(node, vmid)
                 return False
         is_held = any(pin.node == node for pin in self._state.pins)
         managed = (guest for guest in self._outage.guests.values() if guest.sid in self._view.ha_resources)
         needed = {name for guest in managed for name in self._view.read_settings(guest).list_data_storages()}
         if is_held and (inactive := sorted(name for name in needed if self._view.is_inactive(node, name))):
             problem = f"HA keeps its guests away from {node}, because {listed(inactive)} is inactive there"
-            self._ledger.warn(problem, "Repair that, and run again")
+            self._ledger.note_obstacle(node, problem, "Repair that, and run again")
             return False
         if not self._ledger.is_preview and (waiting := self._catch_up(node)) and is_held:
             problem = f"HA keeps its guests away from {node} until replication job {listed(waiting)} has succeeded"
-            self._ledger.warn(problem, f"{advice(node)} afterwards")
+            self._ledger.note_obstacle(node, problem, f"{advice(node)} afterwards")
             return False
         return True
-
-    def _warn_of_other_recovery(self, node: str, vmid: str) -> None:
-        """A guest of this node may have gone to another one, which was then lost, too."""
-        guest = self._outage.guests.get(vmid)
-        if guest is None or guest.node in self._outage.request.nodes:
-            return
-        if guest.node in self._state.rejoining or not self._view.is_online(guest.node):
-            problem = f"the recovery of {node} cannot end before that of {guest.node}, which has {guest.title}"
-            self._ledger.warn(problem, f"{advice(node)} afterwards")
 
     def _list_lagging_jobs(self, node: str) -> dict[str, tuple[str, Job]]:
         """Return the jobs that lead to a node or begin there, and have no success to show, each with its source."""
@@ -199,7 +189,6 @@ class Release:
         settings: dict[str, object] = {"delete": pin.setting} if pin.before is None else {pin.setting: pin.before}
         if self._ledger.make(wording.item("resume", subject), partial(ha.change, self._api, pin.path, settings)):
             return True
-        self._ledger.warn(
-            f"the {subject} stays off, because that guest is in the HA state error", "Repair it, and run again"
-        )
+        problem = f"the {subject} stays off while that guest is in the HA state error"
+        self._ledger.note_obstacle(pin.node, problem, "Repair it, and run again")
         return False

@@ -25,6 +25,7 @@ from ..view.ha import HaStatus
 from . import blocked_pools, holds
 from .config_stash import ConfigStash
 from .failovers import Failovers
+from .goal import Goal
 from .ledger import Ledger
 from .moving import Mover
 from .node_removal import NodeRemoval
@@ -35,13 +36,17 @@ from .triage import Triage
 
 
 class Recovery:
-    """C(rescues): by VMID, what has become of each guest. C(locations): the guests that outlast a removal."""
+    """C(rescues): by VMID, what has become of each guest. C(locations): the guests that outlast a removal.
+
+    C(waiting): what stays in the record, and why.
+    """
 
     def __init__(self, api: Api, machine: Machine, request: Request, ledger: Ledger, session: Session) -> None:
         self._api, self._machine, self._request = api, machine, request
         self._ledger, self._session = ledger, session
         self._stash = ConfigStash(ledger, session)
         self.rescues: dict[str, Rescue] = {}
+        self.waiting: list[str] = []
         self.locations: list[dict[str, object]] | None = None
 
     def list_rescues(self) -> list[Rescue]:
@@ -83,6 +88,7 @@ class Recovery:
             self.locations = node_removal.list_locations()
             node_removal.run(self._stash)
         Release(self._look(), ledger).run()
+        self.waiting = Goal(self._look(), ledger, self.rescues).judge()
 
     def _rescue(self, outage: Outage, unproven: Mapping[str, str], vmids: Collection[str], ceph: Ceph | None) -> None:
         rescues = list(Triage(outage, self._ledger, unproven).plan(vmids))

@@ -125,6 +125,12 @@ unfinished:
   type: list
   elements: str
   version_added: 0.7.0
+waiting:
+  description: In words, what stays in the record of the recovery, and why.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.8.0
 unnamed:
   description: The nodes that are offline, and that neither this recovery nor an earlier one has named.
   returned: success

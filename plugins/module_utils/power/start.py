@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from functools import partial
 from typing import Any
 
+from ..cluster.attendance import Attendance
 from ..control import power
 from ..control.start_order import Start, group_by_order, start_in_order
 from ..core import wording
@@ -28,10 +29,13 @@ class ClusterStart(PowerChange):
         online = self._until_ready()
         if not shutdown_record.is_open(self.machine):
             return self.result(recorded=False)
+        attendance = Attendance(self.machine)
         with self.locked("startup"):
             # another run may have finished it while this one was waiting for the lock
             if record := SHUTDOWN.find(self.machine):
                 self._undo(record, online)
+            if self.real:
+                attendance.require_same("Its guests may be down. Bring it back, or run recover.yml.")
         return self.result(recorded=True)
 
     def _until_ready(self) -> list[str]:

@@ -14,6 +14,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ..ceph.sparing import Daemons
+from ..cluster.attendance import Attendance
 from ..control.ha import await_release
 from ..control.start_order import Start, group_by_order, shut_down_together
 from ..core import wording
@@ -43,7 +44,7 @@ _PAUSED = ("paused", "prelaunch", "suspended")
 
 class Stop(PowerChange):
     def run(self) -> dict[str, Any]:
-        view, record = self.look(), SHUTDOWN.find(self.machine)
+        attendance, view, record = Attendance(self.machine), self.look(), SHUTDOWN.find(self.machine)
         online, absent = sorted(view.addresses), view.list_absent_members()
         judge(self.module, self._confirmation(view.name))
         if not Record(self.machine).writable:
@@ -82,9 +83,18 @@ class Stop(PowerChange):
             monitors = (
                 [one["name"] for one in self.ceph.command("mon dump")["mons"]] if self.ceph and not finishing else []
             )
+            if self.real:
+                self._require_goal(attendance, online)
             record.stopped = True
             self.save(record)
         return self.result(monitors=monitors)
+
+    def _require_goal(self, attendance: Attendance, online: Sequence[str]) -> None:
+        """The user is going to cut the power."""
+        hint = "Run shutdown.yml again, or startup.yml to go back."
+        attendance.require_same(hint, counts_returns=True)
+        if running := [guest for guest in self.list_guests(self.look(), online) if guest.status != "stopped"]:
+            raise ProxmoxError(f"Started during the shutdown: {listed(map(describe, running))}.", hint=hint)
 
     def _confirmation(self, name: str) -> Iterator[Finding]:
         given = self.params["confirm"]

@@ -18,6 +18,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ..api.connection import Api
+from ..control import volumes
 from ..core import awaited
 from ..core.changes import Wanted
 from ..core.effects import DESTROYS
@@ -326,12 +327,12 @@ class ReplicationJob(Resource):
         """A job that the recovery has not paused, because it is new or was disabled, would overwrite the same volumes."""
         view, held = ClusterView(api), recovery_holds.settings(self, api, items)
         for item in items:
-            affected = view.losses.guests.get(guest_of(item.key))
-            if item.key in held or not (affected and affected.outdated):
+            keeping = view.list_keeping_nodes(guest_of(item.key))
+            if item.key in held or not keeping:
                 continue
             targets = {job.id: view.predict_target(job) for job in view.jobs}
             target = targets.get(item.key) or _choose_new_target(api, item.key, str(item.values.get("target")))
-            if target in affected.outdated:
+            if target in keeping:
                 held[item.key] = recovery_holds.describe_hold(target)
         return held
 
@@ -409,9 +410,11 @@ class ReplicationJob(Resource):
                 yield change.finding(
                     "target", f"guest {guest} runs on {target}", hint, pending=True, awaits=awaited.guest(guest, "node")
                 )
-            elif (guest, target) not in targets and (volumes := view.find_replica_volumes(target, guest)):
-                problem = f"{target} already has {', '.join(volumes)}. The job may fail on that data, or delete it"
-                hint = "If it is left from an earlier guest and no longer needed, remove it there with 'pvesm free'"
+            elif (guest, target) not in targets and (found := view.find_replica_volumes(target, guest)):
+                problem = f"{target} already has {', '.join(found)}. The job may fail on that data, or delete it"
+                hint = volumes.advise_freeing(
+                    view, target, found, "If an earlier guest has left it, and nobody needs it,"
+                )
                 # on the guest's own node, that data may be newer than what runs now
                 is_turned = target != change.to_set["target"] and not change.to_set.get("disable")
                 yield change.finding("target", problem, hint, warning=not is_turned)

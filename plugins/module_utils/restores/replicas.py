@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
 from ..api.connection import Api
+from ..control.volumes import advise, find_hold, free
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
 from ..resources.backups.catalog import reason
@@ -33,12 +34,12 @@ class OldReplicas:
     warnings: list[Finding] = field(default_factory=list)
     halted: list[str] = field(default_factory=list)
 
-    def add(self, replica: copies.Replica) -> None:
+    def add(self, view: ClusterView, replica: copies.Replica) -> None:
         job = replica.job
         if not replica.volumes:
             return
         if replica.kept:
-            self.warnings.append(replica.warning())
+            self.warnings.append(replica.warning(view))
         else:
             self.doomed[job.target] = replica.volumes
         if replica.unique:
@@ -46,7 +47,7 @@ class OldReplicas:
         if replica.unique or not job.enabled:
             problem = f"replication job {job.id} is left disabled, so {job.target} does not get the restored data"
             hint = f"When no old data there is needed any more, run 'pvesr enable {job.id}'"
-            self.warnings.append(Finding("", problem, hint, warning=True))
+            self.warnings.append(Finding("", problem, advise(view, job.target, replica.volumes, hint), warning=True))
 
     @classmethod
     def of_guest(
@@ -54,13 +55,10 @@ class OldReplicas:
     ) -> OldReplicas:
         """A disk of a VM that is not in the backup survives, and so does its replica. C(paused): by this restore."""
         replaced = [volume for slot, volume in copies.replicated(old).items() if slot in layout.placed]
-        found = cls()
-        jobs = [
-            replace(job, enabled=job.enabled or job.id in paused)
-            for job in ClusterView(api).list_job_states(node, vmid)
-        ]
+        found, view = cls(), ClusterView(api)
+        jobs = [replace(job, enabled=job.enabled or job.id in paused) for job in view.list_job_states(node, vmid)]
         for replica in copies.survey(api, node, jobs, replaced):
-            found.add(replica)
+            found.add(view, replica)
         return found
 
     @classmethod
@@ -73,11 +71,11 @@ class OldReplicas:
                 continue
             volumes = view.find_replica_volumes(job.target, vmid)
             if job.target not in view.online_nodes:
-                found.add(copies.Replica(job, backed_up, "that node is offline", unique=True))
-            elif may_replace and set(volumes) <= set(backed_up):
-                found.add(copies.Replica(job, volumes))
+                found.add(view, copies.Replica(job, backed_up, "that node is offline", unique=True))
+            elif may_replace and set(volumes) <= set(backed_up) and not find_hold(view, job.target, volumes):
+                found.add(view, copies.Replica(job, volumes))
             else:
-                found.add(copies.Replica(job, volumes, "it may have data that the backup lacks", unique=True))
+                found.add(view, copies.Replica(job, volumes, "it may have data that the backup lacks", unique=True))
         return found
 
 
@@ -116,9 +114,10 @@ def _renew_one(api: Api, entry: Entry, job: Job) -> Iterator[str]:
         return
     for volume in entry.replicas.get(job.target, ()):
         try:
-            copies.delete(api, job.target, volume)
+            free(api, job.target, volume)
         except ProxmoxError as error:
-            yield f"{copies.staying(job.target, [volume], f'deleting it has failed: {reason(error)}')}."
+            cause = f"deleting it has failed: {reason(error)}"
+            yield f"{copies.staying(ClusterView(api), job.target, [volume], cause)}."
     if job.id in entry.paused and not job.running:
         try:
             runs.schedule(api, entry.node, job.id)

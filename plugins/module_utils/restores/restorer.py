@@ -19,6 +19,7 @@ from typing import Any
 from ..api.connection import Api
 from ..control import power, settling
 from ..control.tasks import await_tasks
+from ..control.volumes import free_own
 from ..core.errors import ApiError, ProxmoxError, TaskError, writing
 from ..core.kinds import TAGS
 from ..core.wait import Deadline
@@ -259,7 +260,7 @@ class Restorer:
         for volume in (one for one in self._volumes(entry) if one not in entry.volumes or one in doomed):
             storage = volume.partition(":")[0]
             if storage in entry.storages and storage not in entry.unlisted:
-                self.api.delete(f"/nodes/{entry.node}/storage/{storage}/content/{volume}")
+                free_own(self.api, entry.node, volume)
 
     def _volumes(self, entry: Entry, *, everywhere: bool = False) -> list[str]:
         return [volume for volumes in self._list_storages(entry, everywhere=everywhere).values() for volume in volumes]

@@ -287,7 +287,7 @@ def check_newer_data(view: ClusterView, needs: Needs, node: str) -> Iterator[Obs
     if guest.node in ("", node):
         return
     affected, refusal = view.losses.guests.get(guest.vmid), f"{guest.title} cannot migrate to {node}"
-    if affected and node in affected.outdated:
+    if node in view.list_keeping_nodes(guest.vmid):
         yield Obstacle(f"{refusal}, where a recovery keeps its old volumes, which may be newer", advise_finishing(node))
     elif affected and affected.jobs:
         for job in view.list_job_states(guest.node, guest.vmid):

@@ -16,8 +16,10 @@ from functools import cached_property
 
 from ..core.errors import ApiError, ConnectionLost
 from ..guests import storage_types
+from ..guests.devices import CLOUD_INIT_VOLUME
 from ..guests.guest import Guest
 from ..guests.values import get_number, get_switch, get_text
+from ..guests.volume_id import VolumeId
 from ..lease.losses import LOSSES, State
 from .answers import Row
 from .guests import GuestView
@@ -119,14 +121,33 @@ class ReplicationView(GuestView):
             return State()
         return LOSSES.read(self.machine)
 
+    def list_keeping_nodes(self, vmid: str) -> list[str]:
+        """Return the nodes on which a recovery keeps old volumes of a guest under their live names."""
+        affected = self.losses.guests.get(vmid)
+        if not (affected and affected.outdated):
+            return []
+        nodes = set(affected.outdated)
+        if vmid in self.guests and self.guests[vmid].node in nodes:
+            # HA may have put the guest back on its old volumes. The targets then have all that it wrote since.
+            nodes.update(map(self.predict_target, self.list_jobs(vmid)))
+        return sorted(nodes)
+
+    def is_kept(self, node: str, volume: str) -> bool:
+        """Return whether a recovery keeps this copy of a volume, because it may be newer than the one in use."""
+        parsed = VolumeId.parse(volume)
+        if not parsed or node not in self.list_keeping_nodes(parsed.owner) or CLOUD_INIT_VOLUME.search(volume):
+            return False
+        guest = self.guests.get(parsed.owner)
+        return not (guest and guest.node == node) and not self.get_storage(parsed.storage).is_shared
+
     def list_held_nodes(self, vmid: str) -> list[str]:
         """Return the nodes to which HA must not move a guest, because a recovery keeps its old volumes there.
 
         Any job counts, because a migration also runs one that the user has disabled.
         """
-        affected = self.losses.guests.get(vmid)
-        if affected and affected.outdated and self.list_jobs(vmid):
-            return affected.outdated
+        nodes = self.list_keeping_nodes(vmid)
+        if nodes and self.list_jobs(vmid):
+            return nodes
         return []
 
     def looks_held(self, guest: Guest, node: str) -> bool:

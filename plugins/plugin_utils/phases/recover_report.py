@@ -120,6 +120,7 @@ def outcome(host: Host) -> Work:
         if guest["action"] == FAILED_OVER and guest["vmid"] not in final:
             yield Note(f"{guest['text']}.")
     yield from _describe(host, result)
+    yield from (Note(f"{text}.") for text in result.get("waiting", ()))
     yield from _describe_initiators(host)
     leaving = named(host, "pve_recover_remove")
     for name in (name for name, one in situations(host).items() if one == OFF and name not in leaving):

@@ -53,7 +53,7 @@ class _Users:
                 return True
         elif wanted in (self._mentioned_anywhere if storage.is_shared else self._mentioned_here):
             return True
-        return self._is_in_transit(volume.owner, owner)
+        return survey.view.is_kept(survey.node, volume.text) or self._is_in_transit(volume.owner, owner)
 
     def _is_in_transit(self, vmid: str, owner: Guest | None) -> bool:
         """A migration, a restore, a clone and a backup with fleecing create volumes before a file names them."""

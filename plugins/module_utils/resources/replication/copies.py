@@ -14,6 +14,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from ...api.connection import Api
+from ...control import volumes
 from ...core.findings import Finding, listed
 from ...guests.devices import find_storage
 from ...guests.guest import Guest
@@ -61,26 +62,25 @@ def _ends_in_batch(view: ClusterView, job: Job) -> bool:
 class Replica:
     """The volumes of a guest on the target of one job. C(kept): why they must not be deleted, if so.
 
-    C(unique): their data exists nowhere else.
+    C(unique): their data exists nowhere else. C(hold): why a recovery keeps them.
     """
 
     job: Job
     volumes: list[str]
     kept: str = ""
     unique: bool = False
+    hold: Finding | None = None
 
-    def warning(self) -> Finding:
-        return staying(self.job.target, self.volumes, self.kept)
+    def warning(self, view: ClusterView) -> Finding:
+        return staying(view, self.job.target, self.volumes, self.kept)
 
 
-def staying(node: str, volumes: Collection[str], reason: str) -> Finding:
-    problem = f"the replica {listed(volumes)} stays on {node}, because {reason}"
-    commands = "; ".join(f"pvesm free {volume}" for volume in volumes)
-    hint = (
-        "Under this VMID, a failover can start its old data, and replication to that node can fail."
-        f" If the data is no longer needed, run '{commands}' there"
-    )
-    return Finding("", problem, hint, warning=True)
+def staying(view: ClusterView, node: str, replicas: Collection[str], reason: str) -> Finding:
+    if hold := volumes.find_hold(view, node, replicas):
+        return replace(hold, warning=True)
+    risk = "Under this VMID, a failover can start its old data, and replication to that node can fail."
+    hint = volumes.advise_freeing(view, node, replicas, f"{risk} If the data is no longer needed,")
+    return Finding("", f"the replica {listed(replicas)} stays on {node}, because {reason}", hint, warning=True)
 
 
 def replicated(guest: Saved) -> dict[str, str]:
@@ -92,14 +92,18 @@ def replicated(guest: Saved) -> dict[str, str]:
     return found
 
 
-def survey(api: Api, node: str, jobs: Collection[Job], volumes: Collection[str]) -> Iterator[Replica]:
-    """Yield the replica of these C(volumes) for each job of a guest on C(node)."""
+def survey(api: Api, node: str, jobs: Collection[Job], originals: Collection[str]) -> Iterator[Replica]:
+    """Yield the replica of these C(originals) for each job of a guest on C(node)."""
     view = ClusterView(api)
     for job in jobs:
-        expected = sorted(one for one in volumes if may_hold(view, job.target, one))
+        expected = sorted(one for one in originals if may_hold(view, job.target, one))
         there = view.find_replicas(job.target, job.vmid)
         found = [one for one in expected if one in there.get(find_storage(one), ())]
-        if job.target not in view.online_nodes:
+        # the job would also delete those that the guest no longer has
+        at_risk = sorted(set().union(*there.values()) if there else expected)
+        if hold := volumes.find_hold(view, job.target, at_risk):
+            yield Replica(job, at_risk, hold.problem, unique=True, hold=hold)
+        elif job.target not in view.online_nodes:
             yield Replica(job, expected, "that node is offline")
         elif any(find_storage(one) not in there for one in expected):
             yield Replica(job, expected, "its storage cannot be listed")
@@ -120,10 +124,5 @@ def list_replicas(api: Api, guest: Guest) -> list[Replica]:
     """Return those of a guest as it is now."""
     view = ClusterView(api)
     if jobs := view.list_job_states(guest.node, guest.vmid):
-        volumes = replicated(in_force(view, guest))
-        return list(survey(api, guest.node, jobs, volumes.values()))
+        return list(survey(api, guest.node, jobs, replicated(in_force(view, guest)).values()))
     return []
-
-
-def delete(api: Api, node: str, volume: str) -> None:
-    api.delete(f"/nodes/{node}/storage/{find_storage(volume)}/content/{volume}")

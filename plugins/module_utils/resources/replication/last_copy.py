@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...api.connection import Api
+from ...control import volumes
 from ...core.changes import Change
 from ...core.findings import Finding, listed
 from ...core.lost_node import advice
@@ -40,6 +41,8 @@ def find_reason_to_keep(api: Api, job_id: str, target: str) -> str:
     # a target that cannot be asked now carries out the removal when it is back
     suspects = {*on_target, *(volume for volume in configured if may_hold(view, target, volume))}
     may_have_replica = on_target or any(volume.partition(":")[0] not in listings for volume in suspects)
+    if hold := volumes.find_hold(view, target, sorted(suspects)):
+        return hold.problem
     if lacking := sorted(suspects.difference(view.find_replica_volumes(home, vmid))):
         return f"{home} does not have {listed(lacking)}"
     for job in view.list_job_states(home, vmid):
@@ -58,5 +61,5 @@ def check_start(api: Api, change: Change, target: str) -> Iterator[Finding]:
     home = guest.node
     if unique := sorted(set(view.find_replica_volumes(target, vmid)).difference(view.find_replica_volumes(home, vmid))):
         problem = f"the job may delete {listed(unique)} on {target}, which {home} does not have"
-        hint = f"Set disable: true, or remove the data there with 'pvesm free' if it is not needed. {RESCUE}"
-        yield change.finding("", problem, hint)
+        hint = volumes.advise_freeing(view, target, unique, "Set disable: true. If the data is not needed,")
+        yield change.finding("", problem, f"{hint}. {RESCUE}")

@@ -28,7 +28,7 @@ class ReplicaRemoval:
     def warnings(self) -> Iterator[Finding]:
         for replica in copies.list_replicas(self.api, self.guest):
             if replica.kept and replica.volumes:
-                yield replica.warning()
+                yield replica.warning(ClusterView(self.api))
 
     def carry_out(self) -> list[Finding]:
         """Return a warning for each replica that stays. The scheduler does the work, so that a kill leaves nothing half done."""
@@ -47,9 +47,13 @@ class ReplicaRemoval:
         for replica in replicas:
             job = replica.job
             if replica.kept and replica.volumes:
-                warnings.append(replica.warning())
+                warnings.append(replica.warning(ClusterView(self.api)))
             elif left := ClusterView(self.api).find_replica_volumes(job.target, self.guest.vmid):
-                warnings.append(copies.staying(job.target, left, f"it could not be removed with job {job.id}"))
+                warnings.append(
+                    copies.staying(
+                        ClusterView(self.api), job.target, left, f"it could not be removed with job {job.id}"
+                    )
+                )
         return warnings
 
     def _mark(self, job: Job) -> bool:

@@ -172,6 +172,34 @@ def test_guest_that_ha_starts_before_its_release_is_shut_down(power, monkeypatch
     assert (power.running, power.record.guests) == ([], [110, 111, 120])
 
 
+def after_call(power, monkeypatch, ending, event):
+    def send(method, path, params, timeout):
+        answer = power.send(method, path, params, timeout)
+        if method == "POST" and path.endswith(ending):
+            event()
+        return answer
+
+    monkeypatch.setattr(power.api, "send", send)
+
+
+def test_shutdown_fails_if_somebody_starts_a_guest_meanwhile(power, monkeypatch):
+    after_call(power, monkeypatch, "120/status/shutdown", lambda: power.api.call(*up("qemu/111")[:2]))
+    assert "Started during the shutdown: guest 111" in power.stop()["msg"]
+    assert not power.record.stopped
+
+
+def test_shutdown_fails_if_a_node_comes_back_meanwhile(power, monkeypatch):
+    power.base.members(2, 3)
+    after_call(power, monkeypatch, "120/status/shutdown", lambda: power.base.members(3, 3))
+    assert "pve3 has come back during the run" in power.stop(offline=["pve3"])["msg"]
+
+
+def test_startup_fails_if_a_node_dies_meanwhile(power, monkeypatch):
+    power.stop()
+    after_call(power, monkeypatch, "111/status/start", lambda: power.base.members(2, 3))
+    assert "pve3 has gone offline during the run" in power.start()["msg"]
+
+
 def test_check_mode_predicts_the_changes(power):
     power.with_ceph()
     predicted = power.stop(check=True, confirm=None)

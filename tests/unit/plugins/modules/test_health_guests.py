@@ -354,6 +354,13 @@ def test_which_volumes_have_no_owner(rack, node, config, job, task, is_orphan):
     assert notes == ["Note: pve2: no guest owns tank:vm-200-disk-0. Look at the data before you remove it"] * is_orphan
 
 
+def test_a_volume_that_a_recovery_keeps_is_no_orphan(rack):
+    rack.add_guest(200, DISK, kind="qemu", node="pve1")
+    has_volumes(rack.pve2, "vm-200-disk-0")
+    losses.LOSSES.write(rack.pve2, losses.State(guests={"200": losses.Affected("pve2", outdated=["pve2"])}))
+    assert not [line for line in said(rack) if "no guest owns" in line]
+
+
 def test_a_shared_storage_has_one_note_without_the_volumes_that_other_guests_use(rack):
     rack.storages[0]["shared"] = 1
     rack.add_guest(200, "scsi0: tank:vm-999-disk-0", kind="qemu")

@@ -424,7 +424,10 @@ def test_plan_for_a_new_node_equals_that_for_its_new_pool(host):
 def test_datasets_of_a_pool_that_is_to_be_imported_are_open(host):
     storages = [{"storage": "old", "dataset": "old/guests"}]
     (line,) = host.plan(item("old/a"), new_pools=["old"], imported_pools=["old"], storages=storages)
-    assert (line["action"], line["new"]) == ("pending", {"awaits": ["phase storage.disks", "phase backup_server.disks"]})
+    assert (line["action"], line["new"]) == (
+        "pending",
+        {"awaits": ["phase storage.disks", "phase backup_server.disks"]},
+    )
     result = host.module(item("old/a"), item("tank/b"), imported_pools=["old"])
     assert host.changes == ["zfs create tank/b"] and "old/a" in result["warnings"][0]
 

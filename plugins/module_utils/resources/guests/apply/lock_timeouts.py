@@ -16,6 +16,7 @@ from collections.abc import Callable, Collection
 from functools import partial
 
 from ....api.connection import Api
+from ....control import volumes
 from ....core import task_warnings
 from ....core.errors import ApiError, InputError, TaskError
 from ....core.wait import repeat
@@ -55,10 +56,10 @@ def _repeat_after_timeout(call: Callable[[], object]) -> None:
 
 def free(api: Api, node: str, volume: str) -> None:
     try:
-        _repeat_after_timeout(partial(api.delete, f"/nodes/{node}/storage/{volume.partition(':')[0]}/content/{volume}"))
+        _repeat_after_timeout(partial(volumes.free, api, node, volume))
     except (ApiError, TaskError) as error:
-        hint = f"The volume {volume} on {node} belongs to no guest. Remove it with 'pvesm free'."
-        raise InputError(error.message, hint=hint, changed=True) from error
+        hint = volumes.advise_freeing(ClusterView(api), node, [volume], "The volume belongs to no guest. To remove it,")
+        raise InputError(error.message, hint=f"{hint}.", changed=True) from error
 
 
 def free_logged(api: Api, upid: str) -> None:

@@ -16,6 +16,7 @@ import re
 
 from ....api.connection import Api
 from ....control import power
+from ....control.volumes import advise_freeing
 from ....core import task_warnings, workers
 from ....core.changes import Change
 from ....core.errors import ApiError, InputError, ProxmoxError, TaskError
@@ -87,10 +88,10 @@ def _free_remaining_volumes(api: Api, upid: str) -> None:
             if not _is_gone(api, node, volume, content="images"):
                 failures[volume] = error.message.rstrip(".")
     if failures:
-        commands = "; ".join(f"pvesm free {volume}" for volume in failures)
+        hint = advise_freeing(ClusterView(api), node, failures, "Fix the cause, and")
         raise InputError(
             f"the guest is removed, but {listed(failures)} is still on {node}: {'; '.join(failures.values())}.",
-            hint=f"Fix the cause, and run '{commands}' there.",
+            hint=f"{hint}.",
             changed=True,
         )
 

@@ -18,6 +18,7 @@ from dataclasses import dataclass, field
 from http import HTTPStatus
 
 from ....api.connection import Api
+from ....control import volumes
 from ....control.ha import await_release
 from ....core.changes import Present
 from ....core.errors import ApiError, Timeout, writing
@@ -114,10 +115,10 @@ class Attachments:
         runs.await_idle(self.api, node, [int(self.vmid)], self.api.patience)
         for replica in self.list_replicas(node):
             if replica.kept and replica.volumes:
-                self.warn(f"{replica.warning()}.")
+                self.warn(f"{replica.warning(ClusterView(self.api))}.")
             else:
                 for volume in replica.volumes:
-                    copies.delete(self.api, replica.job.target, volume)
+                    volumes.free(self.api, replica.job.target, volume)
             self.api.delete(f"{JOBS}/{replica.job.id}", force=True)
 
     def restore(self, ties: Ties, guest: Present) -> None:

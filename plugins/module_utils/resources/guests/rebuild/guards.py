@@ -66,7 +66,9 @@ def check_dependents(
     if rebuild.entry.ties.ha and rebuild.wanted.template:
         yield item.finding("template", "a template cannot be an HA resource", "Remove the guest from HA first")
     for replica in replicas:
-        if replica.kept and replica.volumes:
+        if replica.hold:
+            yield item.finding(OPTION, replica.hold.problem, replica.hold.hint)
+        elif replica.kept and replica.volumes:
             problem = f"its replica on {replica.job.target} cannot be deleted, because {replica.kept}"
             yield item.finding(OPTION, problem, f"Repair or remove the replication job {replica.job.id} first")
     if NewVmids.read(view).unique:

@@ -1,0 +1,9 @@
+---
+bugfixes:
+  - The plan marks a certain failure with ``x``, whatever else changes. A problem only becomes a ``?`` if an earlier line changes
+    what causes it, and the verdict is then "may fail".
+  - A rebuild, a restore, the removal of a guest and ``verify.yml`` no longer advise deleting or overwriting the volumes that a
+    recovery keeps on a lost node.
+  - A recovery, a shutdown, a startup, a drain and the end of a maintenance fail if their goal does not hold at their end, or if
+    a node has gone offline meanwhile. A recovery says what it leaves open, and why.
+  - The removal of a node no longer purges an OSD whose disk is in another node, and that only has its old place in the CRUSH map.
