@@ -46,6 +46,13 @@
       changed_when: false
       register: __pve_upgrade_left
 
+    - name: Look for guests that are in the way
+      baremetal.proxmox.step: {name: upgrade.drain_forecast}
+      # The plan shows the refusals of all nodes, and then fails
+      failed_when: false
+      register: __pve_upgrade_drain_forecast
+      when: ansible_check_mode
+
     - name: Remember the node of an interrupted upgrade
       ansible.builtin.group_by:
         key: __pve_interrupted

@@ -4,16 +4,18 @@ from __future__ import annotations
 
 from html import escape
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import INTERRUPTS, Change
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import INTERRUPTS, Change, Part
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import complete
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.outlook import last_line
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page
 
+MTU = Part("ens19", "mtu 1500 → 9000", ["mtu 1500"], ["mtu 9000"], (INTERRUPTS,), "carries corosync link 0")
 CHANGES = (
+    ("network", Change("change", "the network", (INTERRUPTS,), parts=(MTU,))),
     ("ceph", Change("update", "ceph_pool vms", old={"min_size": 1}, new={"min_size": 2})),
-    ("resources", Change("create", "user alice@pve")),
+    ("resources", Change("create", "user alice@pve", summary="member of operators")),
     ("resources", Change("update", "container 120", old={"memory": 300}, new={"memory": 256}, name="dns1")),
-    ("ha", Change("create", "ha_resource vm:111", (INTERRUPTS,))),
+    ("ha", Change("create", "ha_resource vm:111", summary="HA keeps the guest started")),
 )
 WIDTH, LINE, MARGIN = 640, 19, 14
 

@@ -10,6 +10,7 @@ from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleF
 from ansible.executor import module_common
 
 from ..module_utils.core import wording
+from ..module_utils.core.details import describe_change
 from ..module_utils.core.errors import ProxmoxError, without_all_clear
 from ..module_utils.core.readable import describe_line
 from ..module_utils.core.url_secrets import mask_values, stars
@@ -170,5 +171,5 @@ def _done(step: Step, call: Call, answer: Data) -> list[str]:
         if call.arguments.get("background"):
             # the same step runs again in the foreground, and reports the change
             return [f"start the installation of {call.changes[0].subject}"] if call.changes else []
-        return list(map(str, call.changes))
+        return list(map(describe_change, call.changes))
     return wording.done(answer) or [f"change {step.module.replace('_', ' ')}"]

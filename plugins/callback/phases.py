@@ -14,6 +14,7 @@ description:
     changed resources or tasks, messages and errors. What several hosts have in common is shown once.
   - In a terminal, the last line shows the running task. Otherwise, a task that takes long is announced once. Both say how long it
     took the last time, which C(~/.ansible/baremetal_proxmox_seconds.json) remembers.
+  - The verdict of C(plan.yml) is the last line.
   - With C(-v), the output is that of P(ansible.builtin.default#callback).
 extends_documentation_fragment:
   - default_callback
@@ -45,6 +46,7 @@ from ..plugin_utils.common.task_output import (
     Failures,
     TaskOutput,
     ends_loop,
+    get_verdict,
     is_preview,
     names,
     only_asked,
@@ -165,6 +167,8 @@ class CallbackModule(Default):
         # plays without changes that are not shown yet: name, short name, seconds
         self.quiet: list[tuple[str, str, float]] = []
         self.state = "ok"
+        # of plan.yml, until it is printed
+        self.verdict = ""
         self.output, self.failures = TaskOutput(), Failures()
         # ansible-runner, and so AWX, keeps all that is written to its terminal
         terminal = sys.stdout.isatty() and "AWX_ISOLATED_DATA_DIR" not in os.environ
@@ -199,6 +203,7 @@ class CallbackModule(Default):
             super().v2_playbook_on_play_start(play)
             return
         self._end_phase()
+        self._show_verdict()
         self._play = play
         self.phase, self.phase_begin = play.get_name().strip(), time.monotonic()
 
@@ -263,6 +268,7 @@ class CallbackModule(Default):
     def _ok(self, result: Any) -> None:
         if values_of(result).get("changed") and not is_preview(result):
             self.state = "changed" if self.state == "ok" else self.state
+        self.verdict = get_verdict(result) or self.verdict
         self.output.add(self.host_label(result), result)
 
     def _warn(self, result: Any) -> None:
@@ -346,7 +352,7 @@ class CallbackModule(Default):
         for warning in output.warnings():
             self._display.warning(warning)
         self._show_all(output.changes(), C.COLOR_CHANGED)
-        self._show_all(output.messages())
+        self._show_all(line for line in output.messages() if not self.verdict or line != self.verdict)
 
     def _show_all(self, lines: Iterable[str], color: str | None = None) -> None:
         for line in lines:
@@ -361,6 +367,11 @@ class CallbackModule(Default):
 
     def _show(self, text: str, color: str | None = None) -> None:
         self._display.display(wrapped(text) if self.running.terminal else text, color=color)
+
+    def _show_verdict(self) -> None:
+        verdict, self.verdict = self.verdict, ""
+        if verdict:
+            self._show(printable(verdict))
 
     def _interrupted(self) -> None:
         self._flush()
@@ -382,3 +393,4 @@ class CallbackModule(Default):
             self._show(f"{word} after {took}: {names(hosts)}", C.COLOR_ERROR if word == "Failed" else C.COLOR_CHANGED)
         else:
             self._show(f"{word} ({took})", C.COLOR_OK)
+        self._show_verdict()

@@ -123,6 +123,13 @@ kept:
   type: list
   elements: int
   sample: [130]
+interrupted:
+  description: VMIDs of the guests in RV(changes) that are shut down, or restarted on another node.
+  returned: success
+  type: list
+  elements: int
+  sample: [120]
+  version_added: 0.8.0
 active:
   description: Whether the node was already in maintenance, such as after an interrupted run.
   returned: success

@@ -186,6 +186,12 @@ reboot_required:
   type: list
   elements: str
   sample: [proxmox-kernel-6.17.13-2-pve-signed was installed after the last boot]
+running_kernel:
+  description: The release of the kernel that runs.
+  returned: if a kernel is among the reasons in RV(reboot_required), except in a container
+  type: str
+  sample: 6.17.9-1-pve
+  version_added: 0.8.0
 """
 
 from ..module_utils.operations.node_upgrade import NodeUpgrade

@@ -153,6 +153,13 @@ planned:
     new:
       description: The same values after the change. Secrets are hidden.
       type: dict
+    summary:
+      description: What a new object is, or what a removal takes and leaves.
+      type: str
+    parts:
+      description: For a change of the network, what happens to each interface and file.
+      type: list
+      elements: dict
     kind:
       description: V(change), V(problem) or V(unknown).
       type: str
@@ -369,7 +376,9 @@ def _changes(
         if not (operations.named(name).api and module.params["stopped"]):
             refusals: list[errors.ProxmoxError] = []
             with errors.collected(refusals):
-                yield from _on_node(module, name, modules[name], reboots=step["reboots"])
+                for line in _on_node(module, name, modules[name], reboots=step["reboots"]):
+                    connections.forecast.adopts_disks |= line.change.action in ("import", "take over")
+                    yield line
             # a plan has many modules, so "config" would not say what the item is
             problems += [re.sub(r"^config\[", f"{name.removeprefix('node_')}[", text) for text in _texts(refusals)]
     others = {name: options for name, options in modules.items() if name not in own}

@@ -76,6 +76,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import ch
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.updates import saved_plan
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_ceph_rgw_tables as rgw
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_file_backup as file_backups
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils import week
 from netaddr import IPNetwork
 from validate_in_process import judge
 
@@ -282,6 +283,25 @@ def plan(sample):
     # the plans of 0.1.0 have no guests
     planned = PLANNED[:-1] if sample.release == (0, 1, 0) else PLANNED
     assert approval.beyond(host, [*planned, OTHER_MEMORY]) == [OTHER_MEMORY]
+
+
+@reads("plan-of-a-week")
+def plan_of_a_week(sample):
+    host = host_with(pve_plan_approved=str(sample.path("plan.json")))
+    assert approval.beyond(host, week.plan_network(sample.root / "network")) == []
+    assert len(approval.beyond(host, week.plan_network(sample.root / "network", mtu=8000))) == 1
+    for other, refused in (
+        ({}, []),
+        ({"group": "guests", "role": "PVEAdmin"}, ["user bob@pve", "acl / ops PVEAdmin"]),
+        ({"schedule": "03:00", "tag": 31}, ["vm 102", "backup_job nightly"]),
+        ({"memory": 2048}, ["vm 101", "vm 102"]),
+    ):
+        lines = week.plan_resources(sample.root / "-".join(["node", *other]), sample.monkeypatch, **other)
+        assert (len(lines), [one["subject"] for one in approval.beyond(host, lines)]) == (8, refused)
+    found = saved_plan.SavedPlan.from_file(str(sample.path("updates.json")), "variable")
+    (debian,) = found.for_host("pve1", saved_plan.NODE).versions
+    assert debian.packages == {"proxmox-kernel-6.17": "6.17.13-2", "jq": "1.10"}
+    assert debian.previous == {"proxmox-kernel-6.17": "6.17.9-1"}
 
 
 @reads("plan-artifacts")

@@ -19,6 +19,7 @@ from .identifiers import has_dot_segment
 from .kinds import option_name
 from .repeated import Repeated
 from .resource import Field, Item, Resource
+from .summaries import summarize
 
 HIDDEN = "(secret)"
 # Before a change: a secret that is set, and one of which the API tells nothing
@@ -94,6 +95,8 @@ class Change:
     to_unset: tuple[str, ...] = ()
     unlisted: str = ""
     note: str = field(default="", compare=False)
+    # where a new guest is created
+    node: str = field(default="", compare=False)
 
     @property
     def goal(self) -> Wanted:
@@ -293,9 +296,13 @@ def judge(module: Any, findings: Iterable[Finding]) -> None:
 def declared(resource: Resource, change: Change, **more: str) -> Declared:
     """The entry of C(changes) in the result."""
     values = {**more, **change.summary()}
-    return wording.settings(
-        values, resource.module, outcome(resource, change), resource.effects(change), resource.summary(change)
-    )
+    sides, sentences = outcome(resource, change), [resource.summary(change)]
+    if change.action == "create":
+        sentences.insert(0, summarize(resource, sides[1], change.label))
+    elif change.action == "delete":
+        sentences.append(resource.outlives)
+    summary = "; ".join(filter(None, sentences))
+    return wording.settings(values, resource.module, sides, resource.effects(change), summary, node=change.node)
 
 
 def outcome(resource: Resource, change: Change) -> tuple[Item, Item]:

@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from .url_secrets import mask_text, mask_values
@@ -18,6 +18,27 @@ MOVES_DATA = "moves data"
 EFFECTS = (DESTROYS, INTERRUPTS, MOVES_DATA)
 
 Values = Mapping[str, object]
+
+
+@dataclass(frozen=True)
+class Part:
+    """What a change does to one of its objects, such as an interface.
+
+    C(text) and C(remark) have no free text. C(lines) have it, and only a plan shows them. An approval compares C(old) and C(new).
+    """
+
+    name: str
+    text: str
+    old: Sequence[str]
+    new: Sequence[str]
+    effects: Sequence[str] = ()
+    remark: str = ""
+    lines: Sequence[str] = ()
+
+    def as_dict(self) -> dict[str, object]:
+        lists = {"old": self.old, "new": self.new, "effects": self.effects, "lines": self.lines}
+        masked = {key: mask_values(list(texts)) for key, texts in lists.items()}
+        return {"name": self.name, "text": self.text, "remark": self.remark, **masked}
 
 
 @dataclass(frozen=True)
@@ -36,6 +57,10 @@ class Change:
     name: str = ""
     # for the reader of a plan. It may be a forecast, so an approval does not depend on it.
     summary: str = ""
+    # where a new guest is created
+    node: str = ""
+    # people read these instead of the change itself
+    parts: tuple[Part, ...] | None = None
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "subject", mask_text(self.subject))
@@ -46,10 +71,18 @@ class Change:
         what = " ".join(filter(None, (self.action, self.subject)))
         return f"{what}: {', '.join(self.options)}" if self.options else what
 
+    def split(self) -> list[Change]:
+        """Return one change for each line that a run prints."""
+        if self.parts is None:
+            return [self]
+        return [replace(self, options=(f"{part.name}: {part.text}",), parts=None) for part in self.parts]
+
     def as_dict(self) -> dict[str, object]:
         values: dict[str, object] = {"old": dict(self.old), "new": dict(self.new), "effects": list(self.effects)}
         if self.summary:
             values["summary"] = self.summary
+        if self.parts is not None:
+            values["parts"] = [part.as_dict() for part in self.parts]
         return {"change": str(self), "action": self.action, "subject": self.subject, "name": self.name, **values}
 
 

@@ -263,6 +263,9 @@ class Resource:
     merges_keys   C(prepare) completes a dict with the keys that exist, so that only null removes one
     reads_absent  its own field C(state) removes an item, and the other settings of that item still count
     member_lists  the options to which others may add members (resources/member_lists.py)
+    essentials    the words with which a plan begins the summary of a new item, by option. C({}) stands for the value, and the
+                  second text of a pair is for a value that is false or unset. None: C(summary) says it all
+    outlives      what stays when an item is removed. Its removal then destroys nothing
     options       further options of the module, with their C(description); C(api.options) has their values
 
     Where it belongs:
@@ -302,6 +305,8 @@ class Resource:
     merges_keys: ClassVar[bool] = False
     reads_absent: ClassVar[bool] = False
     member_lists: ClassVar[Sequence[Any]] = ()
+    essentials: ClassVar[Mapping[str, str | tuple[str, str]] | None] = {}
+    outlives: ClassVar[str] = ""
     options: ClassVar[Mapping[str, Mapping[str, Any]]] = {}
 
     module: ClassVar[str] = ""
@@ -596,7 +601,7 @@ class Resource:
 
     def effects(self, change: Any) -> Iterable[str]:
         """Whether a change destroys, interrupts or moves data."""
-        if change.action in ("delete", "recreate"):
+        if change.action in ("delete", "recreate") and not self.outlives:
             yield DESTROYS
         elif change.action == "update":
             for name in (*change.to_set, *change.to_unset):

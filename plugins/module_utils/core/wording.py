@@ -45,7 +45,13 @@ def guest(values: Values, action: str, effects: Iterable[str] = (), *, place: st
 
 
 def settings(
-    values: Result, kind: str, sides: tuple[Values, Values], effects: Iterable[str] = (), summary: str = ""
+    values: Result,
+    kind: str,
+    sides: tuple[Values, Values],
+    effects: Iterable[str] = (),
+    summary: str = "",
+    *,
+    node: str = "",
 ) -> Declared:
     """Return the entry for an C(item) with settings. C(sides): these before and after, without secrets."""
     action, name = str(values["action"]), str(values["item"])
@@ -56,7 +62,9 @@ def settings(
     sides = mask_values(sides[0]), mask_values(sides[1])
     known = {**sides[1], **sides[0]}
     title = str(known.get("name") or known.get("hostname") or "") if "vmid" in known else ""
-    return Declared(values, Change(action, subject, ordered(effects), *_differing(*sides), options, title, summary))
+    return Declared(
+        values, Change(action, subject, ordered(effects), *_differing(*sides), options, title, summary, node)
+    )
 
 
 def whole(
@@ -113,7 +121,8 @@ def _of_changed_module(name: str, result: Result) -> list[Change]:
 
 def with_done(result: Result, describe: Callable[[Change], str] = str) -> dict[str, Any]:
     """Return the result for the controller, with its changes in words as C(done)."""
-    lines = list(map(describe, changes_in(result))) if result.get("changed") else []
+    changes = changes_in(result) if result.get("changed") else ()
+    lines = [describe(one) for change in changes for one in change.split()]
     return {**result, **({"done": lines} if lines else {})}
 
 
@@ -121,6 +130,14 @@ def done(result: Result) -> list[str]:
     """Return these words from the answer of a host."""
     lines = result.get("done")
     return list(map(str, lines)) if isinstance(lines, list) else []
+
+
+def compare_lines(before: str, after: str) -> tuple[list[str], list[str]]:
+    """Return the lines that go and those that come, without indentation and logins."""
+    lines = list(difflib.unified_diff(before.splitlines(), after.splitlines(), n=0))[2:]
+    lines = [_LOGIN.sub("://********@", line) for line in lines]
+    gone, come = ([line[1:].strip() for line in lines if line[0] == sign] for sign in "-+")
+    return gone, come
 
 
 def _differing(before: Values, after: Values) -> tuple[Values, Values]:
@@ -138,9 +155,7 @@ def _of_diff(result: Result, header: str | None = None) -> tuple[Values, Values]
         if header not in (None, name):
             continue
         if isinstance(before, str) and isinstance(after, str):
-            lines = list(difflib.unified_diff(before.splitlines(), after.splitlines(), n=0))[2:]
-            lines = [_LOGIN.sub("://********@", line) for line in lines]
-            gone, come = ([line[1:].strip() for line in lines if line[0] == sign] for sign in "-+")
+            gone, come = compare_lines(before, after)
             before, after = {name: gone} if before else {}, {name: come}
         if isinstance(before, Mapping) and isinstance(after, Mapping):
             for side, values in zip((old, new), _differing(before, after), strict=True):

@@ -172,6 +172,7 @@ def _result(changed: bool, steps: Sequence[GuestChange], kept: Sequence[int], *,
         "changed": changed or bool(steps),
         "changes": [step.summary() for step in steps],
         "kept": list(kept),
+        "interrupted": [int(step.guest.vmid) for step in steps if step.interrupts],
         "active": active,
         "diff": {
             "before": {step.guest.title: step.guest.node for step in steps},

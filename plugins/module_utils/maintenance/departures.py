@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from math import inf
 
@@ -14,7 +14,7 @@ from ..core.findings import Finding, listed
 from ..guests import identity
 from ..guests.guest import CONTAINER, VM, Guest
 from ..resources.guests.actions import about
-from ..resources.guests.migration_plan import Migration, choose_migration, list_refusals
+from ..resources.guests.migration_plan import ALLOW_RESTART, Migration, choose_migration, list_refusals
 from ..resources.replication.readiness import Readiness
 from ..resources.transfer_addresses import check_addresses
 from ..view.fit import VITAL, Obstacle
@@ -49,6 +49,7 @@ class Departures:
         for guest in running:
             if guest.sid not in managed:
                 self._place(guest)
+        self.findings = _merge_by_guest(self.findings)
         # a drain that has begun has to be able to end
         self._check_networks(must_return=is_temporary and guests.node not in self._view.maintenance)
         silent = [node.name for node in others if not node.has_metrics]
@@ -111,9 +112,7 @@ class Departures:
             return
         if guest.kind is CONTAINER and self._guests.rule(guest) == KEEP:
             problem = f"{guest.title} has to keep running, but the HA manager would restart it on another node"
-            self.findings += about(
-                guest, [Finding("", problem, "Allow its interruption, or set its HA state to ignored")]
-            )
+            self.findings += about(guest, [Finding("", problem, f"{_ALLOW}, or set its HA state to ignored")])
             return
         if not choice.nodes:
             problem = f"there is no other node for {guest.title}"
@@ -166,6 +165,21 @@ class Departures:
     def _plan(self, guest: Guest, target: str, harmless: Collection[str] = ()) -> Migration:
         may_restart = self._guests.rule(guest) != MIGRATE
         return Migration(self._view, self._jobs, guest, target, may_restart=may_restart, harmless=harmless)
+
+
+def _merge_by_guest(findings: Sequence[Finding]) -> list[Finding]:
+    """Return one refusal for each guest, with all its reasons. The rule V(interrupt) also allows a container's restart."""
+    groups: dict[object, list[Finding]] = {}
+    for number, finding in enumerate(findings):
+        groups.setdefault(number if finding.warning else finding.path.partition(".")[0], []).append(finding)
+    merged = []
+    for group in groups.values():
+        by_hint: dict[str, list[str]] = {}
+        for one in group:
+            by_hint.setdefault(_ALLOW if one.hint == ALLOW_RESTART else one.hint, []).append(one.problem)
+        *sentences, hint = (text for hint, problems in by_hint.items() for text in (", and ".join(problems), hint))
+        merged.append(replace(group[0], problem=". ".join(filter(None, sentences)), hint=hint))
+    return merged
 
 
 def _harms(migration: Migration) -> bool:

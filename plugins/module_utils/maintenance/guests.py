@@ -19,7 +19,7 @@ from ..core.changes import refuse
 from ..core.errors import ApiError, InputError
 from ..core.findings import Finding
 from ..core.history import recording
-from ..guests.guest import HOME_TAG, Guest
+from ..guests.guest import CONTAINER, HOME_TAG, Guest
 from ..resources.guests.actions import about
 from ..resources.guests.migration_plan import Migration, list_refusals
 from ..resources.guests.move import Move, await_migration
@@ -52,6 +52,10 @@ class GuestChange:
     @property
     def live(self) -> bool:
         return self.move.live if self.move else self.managed
+
+    @property
+    def interrupts(self) -> bool:
+        return self.action == "stop" or (self.action == "migrate" and self.guest.kind is CONTAINER)
 
     def summary(self) -> dict[str, Any]:
         place = {"from": self.guest.node, "to": self.target} if self.action == "migrate" else {}

@@ -51,6 +51,7 @@ ARGUMENTS: dict[str, Any] = {
 
 # They are only loaded at boot
 _BOOTED = re.compile(r"((proxmox|pve)-kernel-\d.*|linux-image-\d.*|(intel|amd64)-microcode)(:\w+)?")
+_KERNEL = re.compile(r"kernel|linux-image")
 _MICROCODE = re.compile(r"(intel|amd64)-microcode(:\w+)?")
 _INFO = "/var/lib/dpkg/info"
 _QDEVICE = "corosync-qdevice"
@@ -109,6 +110,8 @@ def _converge(module: Options, machine: Machine, installation: Installation) -> 
             "after": {one["name"]: one["to"] for one in plan.packages},
         },
     }
+    if any(_KERNEL.search(reason) for reason in reasons) and not machine.container():
+        result["running_kernel"] = kernel_pin.running(machine)
     if reasons and networking.is_missing_at_boot(machine):
         result["reboot_obstacle"] = f"{networking.PROBLEM}. {networking.ADVICE}"
     if unfinished and not plan.packages:

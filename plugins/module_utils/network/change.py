@@ -8,20 +8,21 @@ from __future__ import annotations
 
 import fcntl
 import functools
-import os
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from ..core import wording
-from ..core.effects import INTERRUPTS, Change, Declared
+from ..core.effects import INTERRUPTS, Change, Declared, Part
 from ..core.errors import InputError
 from ..core.findings import Finding
 from ..core.reader import require_reader
 from ..node.interfaces import stack, vlans
 from ..node.interfaces.file import parse
 from ..node.machine import Machine, require_root
+from ..node.ssh_session import find_session
 from . import cutoff, guest_ports, plain_debian
+from .description import Description
 from .in_use import InUse
 from .interfaces import awaited_vrfs, removal
 from .interfaces.checks import check_interfaces
@@ -84,6 +85,12 @@ class NetworkChange:
 
         return self._transaction or Transaction(self.node.machine.cli)
 
+    @functools.cached_property
+    def _connected(self) -> str:
+        """The address of this machine to which the controller is connected, if that is known."""
+        session = find_session(str(self.node.machine.path("/proc")))
+        return session.server if session else ""
+
     def run(self, *, check_mode: bool) -> dict[str, Any]:
         if check_mode:
             return self._run(check_mode=True)
@@ -136,13 +143,18 @@ class NetworkChange:
         if changed:
             additions = plain_debian.additions(self.node.machine, plan, {**known, **renames})
         files |= self._replacements(additions.links)
+        other_files = files | self._replacements(additions.hooks)
+        removals = self._removals(before, plan)
+        parts = []
+        if changed:
+            parts = self._list_parts(Description(before, plan, known, self._list_users(), moved), other_files)
         result = {
             # a plan has to show that the node differs from the list
             "changed": changed or (check_mode and bool(held)),
             "due": changed,
             "held": held,
             "missing_packages": missing,
-            "diff": _diff(before, plan.text, files | self._replacements(additions.hooks)),
+            "diff": _diff(before, plan.text, other_files),
             "removed_addresses": sorted(self.in_use.find_removed(plan)) if changed else [],
             "renames": {new: old for old, new in moved.items()},
             "mtus": {address: device.mtu for device in known.values() for address in device.addresses},
@@ -151,9 +163,22 @@ class NetworkChange:
             additions.prepare(self.node.machine)
             result["transaction"] = self._start(plan, before, config, moved, files, known)
         installs = [Change("install", name) for name in missing]
-        whole = [wording.whole(result, "the network", [INTERRUPTS])] if changed or not held else []
+        whole = wording.whole(
+            result, "the network", [effect for one in (*parts, *removals, *cuts) for effect in one.effects]
+        )
+        changes = [replace(whole, parts=tuple(parts) if parts or removals else None)] if changed or not held else []
         postponed = [Change("postpone", f"the addresses of {name} until SDN has created {held[name]}") for name in held]
-        return Declared(result, *installs, *whole, *self._removals(before, plan), *cuts, *postponed)
+        return Declared(result, *installs, *changes, *removals, *cuts, *postponed)
+
+    def _list_users(self) -> dict[str, list[str]]:
+        users = self.in_use.list_users()
+        if self._connected:
+            users.setdefault(self._connected, []).append("the controller's connection")
+        return users
+
+    def _list_parts(self, description: Description, files: Mapping[str, tuple[str, str | None]]) -> list[Part]:
+        """An absent interface has a change of its own."""
+        return [part for part in description.list_parts(files) if part.name not in self.removed]
 
     def _hold_back(
         self, config: list[dict[str, Any]], text: str, physical: Collection[str], names: Collection[str]
@@ -179,8 +204,7 @@ class NetworkChange:
             return
         yield from removal.still_needed(stack.of_files([plan.text, self.node.included()]), self.removed)
         sourced = self.node.sourced()
-        # sudo hides it. Then the change is rolled back, because nobody confirms it
-        connected = "".join(os.environ.get("SSH_CONNECTION", "").split()[2:3])
+        connected = self._connected
         may_stay = any(_has(item, connected) or item["method"] == "dhcp" for item in plan.after.values())
         for name in self.removed:
             path, old = f"[{name}].state", plan.before.get(name)

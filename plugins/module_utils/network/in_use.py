@@ -72,6 +72,18 @@ class InUse:
                 found.setdefault(address, use)
         return found
 
+    def list_users(self) -> dict[str, list[str]]:
+        """Return what uses each of the present addresses according to the configuration files. It asks no daemon."""
+        users: dict[str, list[str]] = {}
+        if conf := self.corosync:
+            for number, name in conf.nodes[self.machine.hostname].links.items():
+                users.setdefault(running.resolve(name, conf.ip_version), []).append(f"corosync link {number}")
+        for kind in ("public", "cluster"):
+            networks = ceph_conf.networks(self._ceph.get("global", {}).get(f"{kind}_network"))
+            for address in _inside(self._own, networks) if networks else ():
+                users.setdefault(address, []).append(f"Ceph's {kind} network")
+        return users
+
     def peers(self) -> list[Peer]:
         """One TCP port for each other address of Ceph, also of an external cluster, and the QDevice."""
         ports = dict.fromkeys(self._monitors(), MONITOR_PORTS[0])

@@ -99,6 +99,7 @@ class AcmeAccount(_OfNodes):
     plural = "ACME accounts"
     module = "acme_account"
     variable = "pve_certificate_accounts"
+    essentials = {"contact": "contact {}", "directory": "at {}"}
     state_variable = "pve_certificate_state"
     description = ("Registers, changes and deactivates the ACME accounts with which nodes order their certificates.",)
     notes: ClassVar[Sequence[str]] = (
@@ -212,6 +213,7 @@ class AcmePlugin(_OfNodes):
     plural = "ACME plugins"
     module = "acme_plugin"
     variable = "pve_certificate_plugins"
+    essentials = {"api": "DNS provider {}"}
     state_variable = "pve_certificate_state"
     description = (
         "Creates, changes and removes the challenge plugins that prove the control of a domain. The module"

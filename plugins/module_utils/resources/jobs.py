@@ -64,6 +64,18 @@ class BackupJob(Resource):
     module = "backup_job"
     runner = "resources.retention_run.RetentionModule"
     variable = "pve_backup_jobs"
+    essentials = {
+        "all": "all guests",
+        "exclude": "except {}",
+        "vmid": "guests {}",
+        "pool": "guests of pool {}",
+        "node": "only on {}",
+        "storage": "to {}",
+        "schedule": "schedule {}",
+        "prune_backups": ("retention {}", "retention of the storage"),
+        "enabled": ("", "disabled"),
+    }
+    outlives = "its backups stay, and it makes no new ones"
     state_variable = "pve_backup_jobs_state"
     description = ("Creates, changes and removes the backup jobs of a Proxmox VE cluster.",)
     notes = (
@@ -271,6 +283,7 @@ class ReplicationJob(Resource):
     plural = "replication jobs"
     module = "replication_job"
     variable = "pve_datacenter_replication_jobs"
+    essentials = {"target": "to {}", "schedule": "schedule {}", "disable": ("disabled", "")}
     state_variable = "pve_datacenter_state"
     description = ("Creates, changes and removes the jobs that replicate the disks of guests to another node.",)
     notes = (
@@ -426,6 +439,11 @@ class ReplicationJob(Resource):
     @staticmethod
     def _reason_to_keep(api: Api, change: Any) -> str:
         return last_copy.find_reason_to_keep(api, change.key, str(change.present.raw["target"]))
+
+    def summary(self, change: Any) -> str:
+        if change.action != "delete":
+            return ""
+        return f"removes the replica on {change.present.raw['target']}, unless it may be the guest's last copy"
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         if "target" in form:

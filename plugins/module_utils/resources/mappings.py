@@ -64,6 +64,7 @@ class HardwareMapping(Resource):
     plural = "hardware mappings"
     module = "hardware_mapping"
     variable = "pve_mapping_resources"
+    essentials = {"map": "devices: {}"}
     state_variable = "pve_mapping_state"
     description = (
         "Creates, changes and removes the resource mappings of a Proxmox VE cluster: PCI devices, USB devices and directories.",

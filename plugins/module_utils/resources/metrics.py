@@ -55,6 +55,7 @@ class MetricServer(Resource):
     plural = "metric servers"
     module = "metric_server"
     variable = "pve_datacenter_metric_servers"
+    essentials = {"server": "sends to {}", "port": "port {}"}
     state_variable = "pve_datacenter_state"
     peers = ("pve_metric_servers",)
     description = ("Creates, changes and removes the external metric servers of a Proxmox VE cluster.",)

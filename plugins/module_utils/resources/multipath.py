@@ -24,6 +24,7 @@ class MultipathLun(Resource):
     plural = "multipath LUNs"
     module = "multipath_lun"
     variable = "pve_storage_multipath"
+    essentials = {"alias": "alias {}", "nodes": ("on {}", "on all nodes")}
     state_variable = "pve_storage_state"
     since = SINCE
     instead = "node_settings"

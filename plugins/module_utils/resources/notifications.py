@@ -94,6 +94,13 @@ class NotificationTarget(Resource):
     plural = "notification targets"
     module = "notification_target"
     variable = "pve_datacenter_notification_targets"
+    essentials = {
+        "mailto": "mails to {}",
+        "mailto_user": "mails to the users {}",
+        "server": "server {}",
+        "url": "calls {}",
+        "disable": ("disabled", ""),
+    }
     state_variable = "pve_datacenter_state"
     description = (
         "Creates, changes and removes the notification targets of a Proxmox VE cluster. The module"
@@ -223,6 +230,12 @@ class NotificationMatcher(Resource):
     plural = "notification matchers"
     module = "notification_matcher"
     variable = "pve_datacenter_notification_matchers"
+    essentials = {
+        "target": ("notifies {}", "notifies nobody"),
+        "match_severity": "severity {}",
+        "match_field": "if {}",
+        "disable": ("disabled", ""),
+    }
     state_variable = "pve_datacenter_state"
     description = ("Creates, changes and removes the matchers that route notifications to targets.",)
     notes = ("Proxmox creates the matcher C(default-matcher). It can be changed, but not removed.",)

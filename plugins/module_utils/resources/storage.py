@@ -223,6 +223,16 @@ class Storage(Resource):
     module = "storage"
     runner = "resources.storage_run.StorageModule"
     variable = "pve_storage_definitions"
+    outlives = "only its definition goes, and its data stays"
+    essentials = {
+        "server": "server {}",
+        "export": "export {}",
+        "path": "path {}",
+        "datastore": "datastore {}",
+        "content": "for {}",
+        "nodes": ("on {}", "on all nodes"),
+        "prune_backups": "retention {}",
+    }
     state_variable = "pve_storage_state"
     peers = ("pve_storages",)
     description = (
@@ -644,6 +654,8 @@ class Storage(Resource):
     def effects(self, change: Any) -> Iterable[str]:
         yield from super().effects(change)
         if retention.is_shortened(change) or (change.action == "update" and storage_keys.drops_key(change)):
+            yield DESTROYS
+        if change.action == "recreate" or (change.action == "delete" and self.precious(change.present.raw)):
             yield DESTROYS
         if change.action == "update":
             old, new = change.present.values.get("nodes"), change.to_set.get("nodes")

@@ -68,6 +68,11 @@ def only_asked(result: Any) -> bool:
     return bool(asks and values_of(result).get("unreachable"))
 
 
+def get_verdict(result: Any) -> str:
+    """Return the last line of a plan, if the task has worked it out."""
+    return str(values_of(result).get("last_line", "")) if task_of(result).action == STEP else ""
+
+
 def is_preview(result: Any) -> bool:
     """Whether it comes from a hook that runs in check mode for the plan, which shows it."""
     task = task_of(result)

@@ -20,6 +20,7 @@ from ansible.plugins.action import ActionBase
 
 from ...module_utils.core import wording
 from ...module_utils.core.masking import masked
+from ...module_utils.core.readable import describe_line
 
 
 class WithoutFacts(ActionBase):
@@ -44,7 +45,7 @@ class WithoutFacts(ActionBase):
     def _show_outcome(self, host: str, result: dict[str, Any], secrets: list[Any]) -> None:
         """Ansible can only hide a result as a whole, with the reason of a failure and the changes that were made."""
         lines = str(result.get("msg", "")).splitlines() if result.get("failed") else []
-        lines += [f"Done: {line}" for line in wording.done(result)]
+        lines += [f"Done: {describe_line(line)}" for line in wording.done(result)]
         hidden = [str(secret) for one in secrets if isinstance(one, dict) for secret in one.values()]
         # what a host says must not control the terminal
         shown = [re.sub(r"[\x00-\x1f\x7f-\x9f]", " ", masked(line, hidden, "********")) for line in lines]

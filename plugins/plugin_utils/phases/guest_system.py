@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 
+from ...module_utils.core.findings import listed
 from . import base, guest
 from .context import SEEN, Data, Host, node_of
 from .model import Call, Note, Phase, Problem, Work
@@ -19,6 +20,17 @@ _FOUND = "__pve_guest_found"
 
 def content(system: Data) -> dict[str, object]:
     return {key: system[key] for key in ("packages", "pairs", "locale", "file_backups") if system.get(key)}
+
+
+def summarize(system: Data) -> str:
+    """Return the same for the reader of a plan."""
+    facts = [f"installs {listed(system['packages'])}"] if system.get("packages") else []
+    if system.get("locale"):
+        facts.append(f"locale {system['locale']}")
+    facts += [f"shares the address {pair['address']}" for pair in system.get("pairs") or ()]
+    if system.get("file_backups"):
+        facts.append(f"runs the file backups {listed(system['file_backups'])}")
+    return "; ".join(facts)
 
 
 def vmids(host: Host) -> list[int]:

@@ -46,7 +46,7 @@ def _find_kept(host: Host) -> str:
 def _list_changes(host: Host, used: str) -> Iterator[Change]:
     announced, certified = get_announced(host), host.node.get("certificate_names")
     if announced not in ("", used):
-        yield Change("restart", "pve-cluster", old={"address": announced}, new={"address": used})
+        yield Change("restart", "pve-cluster", old={"address": announced}, new={"address": used}, options=("address",))
     if certified and parse_address(used) not in map(parse_address, certified):
         yield Change("renew", "the node's certificate")
 

@@ -171,6 +171,7 @@ REGISTERED = {
     "__pve_upgrade_done",
     "__pve_upgrade_download",
     "__pve_upgrade_download_others",
+    "__pve_upgrade_drain_forecast",
     "__pve_upgrade_emptied",
     "__pve_upgrade_found",
     "__pve_upgrade_kernel_forecast",

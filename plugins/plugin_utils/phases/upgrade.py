@@ -126,7 +126,19 @@ def _downloads_early(host: Host) -> bool:
 
 
 def would_reboot(host: Host) -> bool:
-    return bool(found(host).get("reboot_required")) and _automatic(host)
+    """A node is not rebooted under a guest that has to keep running."""
+    is_kept = host.answer("upgrade.drain_forecast").get("kept")
+    return bool(found(host).get("reboot_required")) and _automatic(host) and not is_kept
+
+
+def describe_reboot(host: Host) -> Change:
+    """Return the reboot with its reasons, for the plan and for the run."""
+    result = host.result(_DONE) or found(host)
+    coming = [f"{package['name']} {package['to']}" for package in result["packages"]]
+    reasons = [f"{reason} will be installed" if reason in coming else reason for reason in result["reboot_required"]]
+    if kernel := result.get("running_kernel"):
+        reasons.append(f"kernel {kernel} is running")
+    return Change("reboot", "", (INTERRUPTS,), options=tuple(reasons))
 
 
 def _limits(host: Host) -> dict[str, Any]:
@@ -147,11 +159,11 @@ def _automatic(host: Host) -> bool:
     return bool(host.values["pve_upgrade_reboot"] == "auto")
 
 
-def _has_packages(host: Host) -> bool:
+def has_packages(host: Host) -> bool:
     return bool(found(host)["packages"] or found(host)["unfinished"])
 
 
-def _refuse_reboot(host: Host) -> list[Problem]:
+def refuse_reboot(host: Host) -> list[Problem]:
     obstacle = (host.result(_DONE) or found(host)).get("reboot_obstacle")
     return [Problem(f"{host.name} is not rebooted: {obstacle}.")] if obstacle and _automatic(host) else []
 
@@ -213,7 +225,7 @@ def kernel_forecast(host: Host) -> Work:
 
 @PHASE.step("guest_backup", once=True)
 def backups(host: Host) -> Work:
-    due = any(found(node) and _has_packages(node) for node in map(host.run.host, host.run.play))
+    due = any(found(node) and has_packages(node) for node in map(host.run.host, host.run.play))
     if due and "pve_upgrade_backup_max_age" in host.values:
         options = host.values.pick(max_age="pve_upgrade_backup_max_age", storage="pve_upgrade_backup_storage")
         yield Call({"running": True, "create": "storage" in options, **options})
@@ -274,25 +286,32 @@ def confirm(host: Host) -> Work:
 @PHASE.step("packages")
 def libraries(host: Host) -> Work:
     """A node that was taken over gets them with its first change."""
-    if _has_packages(host) or host.result(_FOUND)["reboot_required"]:
+    if has_packages(host) or host.result(_FOUND)["reboot_required"]:
         yield Call({"name": list(debian.PYTHON_PACKAGES)})
+
+
+@PHASE.step("node_maintenance", reads=True)
+def drain_forecast(host: Host) -> Work:
+    """On all nodes at once, so that a preview names every guest that is in the way."""
+    if host.run.check_mode and found(host) and (has_packages(host) or would_reboot(host)):
+        yield _drain(host)
 
 
 @PHASE.step("node_maintenance", reads=True)
 def obstacles(host: Host) -> Work:
     """In check mode. A node that only lacks its reboot is not emptied if a guest has to stay anyway."""
-    if not _has_packages(host) and host.result(_FOUND)["reboot_required"] and _automatic(host):
+    if not has_packages(host) and host.result(_FOUND)["reboot_required"] and _automatic(host):
         yield _drain(host)
 
 
 @PHASE.decision
 def wanted(host: Host) -> bool:
-    return _has_packages(host) or host.answer("upgrade.obstacles").get("kept") == []
+    return has_packages(host) or host.answer("upgrade.obstacles").get("kept") == []
 
 
 @PHASE.step("node_maintenance")
 def drain(host: Host) -> Work:
-    if refusals := _refuse_reboot(host):
+    if refusals := refuse_reboot(host):
         yield from refusals
     else:
         yield _drain(host)
@@ -321,7 +340,7 @@ def enter(host: Host) -> Work:
 
 @PHASE.step("ansible.builtin.reboot")
 def reboot(host: Host) -> Work:
-    yield Call(gate.reboot(host.values["pve_upgrade_reboot_timeout"]), [Change("reboot", "", (INTERRUPTS,))])
+    yield Call(gate.reboot(host.values["pve_upgrade_reboot_timeout"]), [describe_reboot(host)])
 
 
 @PHASE.step("cluster_gate")
@@ -347,7 +366,7 @@ def kernels(host: Host) -> Work:
 def gateway(host: Host) -> Work:
     if not found(host):
         yield from _search(host, saved_plan.GATEWAY)
-    elif _has_packages(host):
+    elif has_packages(host):
         yield from _fixed(host, saved_plan.GATEWAY)
 
 
@@ -368,7 +387,7 @@ def updates(host: Host) -> Work:
 
 @SERVER.decision
 def outdated(host: Host) -> bool:
-    return _has_packages(host) or bool(found(host)["reboot_required"])
+    return has_packages(host) or bool(found(host)["reboot_required"])
 
 
 @SERVER.step("node_upgrade")
@@ -378,10 +397,10 @@ def install(host: Host) -> Work:
 
 @SERVER.step("ansible.builtin.reboot")
 def restart(host: Host) -> Work:
-    if refusals := _refuse_reboot(host):
+    if refusals := refuse_reboot(host):
         yield from refusals
     elif _reasons(host) and _automatic(host):
         options = {"reboot_timeout": 900, "test_command": "proxmox-backup-manager versions"}
-        yield Call(options, [Change("reboot", "", (INTERRUPTS,))])
+        yield Call(options, [describe_reboot(host)])
     elif _reasons(host):
         yield Note(f"{host.name}: pve_upgrade_reboot: reboot this server yourself: {'; '.join(_reasons(host))}")

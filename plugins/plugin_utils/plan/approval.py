@@ -24,6 +24,7 @@ from .page import page
 
 VARIABLE = "pve_plan_approved"
 ARTIFACT = artifacts.LIST
+_OF_PART = {"name", "old", "new"}
 PLAN_AGAIN = "Run plan.yml again, and approve the new plan."
 
 
@@ -94,6 +95,9 @@ def _with_masks(one: Line) -> Line:
 
 def _is_line(one: object) -> bool:
     if not isinstance(one, dict) or not {"host", "change", "kind", "effects"} <= one.keys():
+        return False
+    parts = one.get("parts", [])
+    if not isinstance(parts, list) or not all(isinstance(part, dict) and part.keys() >= _OF_PART for part in parts):
         return False
     kinds = {"effects": list, "old": dict, "new": dict, **dict.fromkeys(("host", "change", "subject", "action"), str)}
     return all(isinstance(one[key], kind) for key, kind in kinds.items() if key in one)

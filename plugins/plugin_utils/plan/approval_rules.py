@@ -60,8 +60,8 @@ class ApprovedPlan:
 
 
 def _is_harmless(now: Line) -> bool:
-    """Return whether the line is a change that neither destroys, interrupts nor moves data."""
-    return now["kind"] == "change" and not now["effects"]
+    """Return whether the line is a change that neither deletes an object, destroys, interrupts nor moves data."""
+    return now["kind"] == "change" and not now["effects"] and now["action"] != "delete"
 
 
 def approved_change(plan: ApprovedPlan, now: Line) -> bool:

@@ -276,7 +276,10 @@ def collect(run: Run) -> list[Line]:
     for name in (*silent(run), *awaited):
         lines += describe(run.host(name), only_hooks=True)[0]
     for name, entry in awaited.items():
-        change = Change(approval.SET_UP, "the backup server", new=server_guest.summary(run, name, entry))
+        summary = f"installs Proxmox Backup Server in guest {entry.vmid}, with all pbs_server_* variables of {name}"
+        change = Change(
+            approval.SET_UP, "the backup server", new=server_guest.summary(run, name, entry), summary=summary
+        )
         lines.append(line(registry.STEPS[approval.SERVER_GUEST], name, change))
     lines += [remark(start, name, f"{name} {postponement.REASON}", "unknown", POSTPONE) for name in run.postponed]
     lines += _of_cuts(run, list(lines))
@@ -355,7 +358,8 @@ def _of_guests(first: Host, lines: list[Line]) -> Iterator[Line]:
     for system in guest.items(first).hosts:
         name = guest.host_name(system)
         if starting & {f"{kind} {system['vmid']}" for kind in guest.KINDS}:
-            yield line(step, name, Change(approval.SET_UP, "the system", new=guest_system.content(system)))
+            content, summary = guest_system.content(system), guest_system.summarize(system)
+            yield line(step, name, Change(approval.SET_UP, "the system", new=content, summary=summary))
         elif first.run.host(name).result(COMPARED):
             yield from _of_host(first.run.host(name), step, "unknown")
 

@@ -34,7 +34,7 @@ def covers(approved: Line, now: Line) -> bool:
         return False
     if now["action"] in _CREATING:
         return _is_same_creation(approved, now)
-    return _is_part_of_change(approved, now)
+    return _is_part_of_change(approved, now) and _has_approved_parts(approved, now)
 
 
 def _is_same_target(approved: Line, now: Line) -> bool:
@@ -78,6 +78,14 @@ def _is_part_of_change(approved: Line, now: Line) -> bool:
     unset = now["old"].keys() - now["new"].keys()
     may_unset = approved["old"].keys() - approved["new"].keys()
     return unset <= may_unset and _within(now["new"], approved["new"]) and _within(known_values(now), approved["old"])
+
+
+def _has_approved_parts(approved: Line, now: Line) -> bool:
+    """The lines of a file do not tell which interface they belong to. The plan of an earlier release has nothing else."""
+    if "parts" not in approved:
+        return True
+    allowed = [(part["name"], part["old"], part["new"]) for part in approved["parts"]]
+    return all((part["name"], part["old"], part["new"]) in allowed for part in now.get("parts", ()))
 
 
 def known_values(now: Line) -> dict[str, object]:

@@ -18,6 +18,18 @@ Kind = Literal["change", "problem", "unknown"]
 FORMAT = Format()
 
 
+class Part(TypedDict):
+    """See C(Part) in core/effects.py."""
+
+    name: str
+    text: str
+    remark: str
+    lines: list[str]
+    old: list[str]
+    new: list[str]
+    effects: list[str]
+
+
 class Line(TypedDict):
     """See RV(baremetal.proxmox.planned_changes#module:planned). A line of the kind unknown with an action changes nothing."""
 
@@ -33,6 +45,7 @@ class Line(TypedDict):
     new: dict[str, object]
     effects: list[str]
     summary: NotRequired[str]
+    parts: NotRequired[list[Part]]
 
 
 def line(step: Step, host: str, change: Change, kind: Kind = "change") -> Line:

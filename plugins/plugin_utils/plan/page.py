@@ -7,40 +7,58 @@
 from __future__ import annotations
 
 import difflib
-import json
 import re
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
+from typing import cast
 
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS
 from ...module_utils.core.readable import describe_line, describe_subject
+from ...module_utils.core.values import Difference, describe_entry, describe_value, list_differences
 from . import hook_lines, pending
 from .lines import Line
 
 # The callback indents by two
 WIDTH, SUBJECT = 78, 28
 LEGEND = {"!": "! interrupts or destroys", "x": "x fails", "?": "? not compared"}
-_MIB = ("memory", "balloon", "swap")
 _MOST_LINES, _MOST_ITEMS = 6, 20
-# Up to this many characters, a list is shown as a whole, before and after
-_SHORT = 40
+# The action of a line that stands for one part of a change
+_PART = "part"
 
 
 def page(lines: Sequence[Line]) -> list[str]:
     """Under each heading, the lines that these hosts have in common."""
-    rows: dict[tuple[str, str], tuple[list[str], Line]] = {}
-    for one in lines:
-        rows.setdefault((one["step"], repr([one["change"], one["effects"], *_details(one)])), ([], one))[0].append(
-            one["host"]
-        )
+    shown = [row for one in lines for row in _split(one)]
     found: list[str] = []
     heading = ""
-    for hosts, one in rows.values():
+    for hosts, one in _merge_hosts(shown):
         if heading != (heading := f"{one['step'].replace('_', ' ')} on {', '.join(map(str, hosts))}:"):
             found += textwrap.wrap(heading, WIDTH, break_on_hyphens=False)
         found += _row(one)
-    marks = {_mark(one) for one in lines}
+    marks = {_mark(one) for one in shown}
     return [*found, *filter(None, ["   ".join(text for mark, text in LEGEND.items() if mark in marks)])]
+
+
+def _split(one: Line) -> Iterator[Line]:
+    """Yield a line for each part of a change. Its remark and its own lines are in C(new)."""
+    if "parts" not in one:
+        yield one
+    for part in one.get("parts", ()):
+        details = [*filter(None, [part["remark"]]), *part["lines"]]
+        words = f"{part['name']}: {part['text']}"
+        yield {**one, "action": _PART, "change": words, "effects": part["effects"], "new": {_PART: details}}
+
+
+def _merge_hosts(lines: Sequence[Line]) -> list[tuple[list[str], Line]]:
+    """Return each line once, with its hosts. The parts of a step that have the same hosts follow each other."""
+    rows: dict[tuple[str, str], tuple[list[str], Line]] = {}
+    for one in lines:
+        words = repr([one["change"], one["name"], one["effects"], *_details(one)])
+        rows.setdefault((one["step"], words), ([], one))[0].append(one["host"])
+    groups: dict[object, list[tuple[list[str], Line]]] = {}
+    for key, (hosts, one) in rows.items():
+        groups.setdefault((one["id"], *hosts) if one["action"] == _PART else key, []).append((hosts, one))
+    return [row for group in groups.values() for row in group]
 
 
 def for_approval(lines: Sequence[Line], verdict: str) -> list[str]:
@@ -60,10 +78,16 @@ def _mark(one: Line) -> str:
 
 def _row(one: Line) -> Iterator[str]:
     details = list(_details(one))
-    title = describe_subject(one["subject"]) if details and one["action"] == "update" else describe_line(one["change"])
+    title = describe_line(one["change"])
+    if details and one["action"] == "update":
+        title = describe_subject(one["subject"])
+    elif details and one["old"] and one["new"] and one["action"] not in (_PART, "rebuild"):
+        # the details name the options
+        title = describe_line(f"{one['action']} {one['subject']}") if one["action"] else title
     title += f" ({one['name']})" if one["name"] else ""
     effects = f"  ({', '.join(one['effects'])})" if one["effects"] else ""
-    if details and len(title) <= SUBJECT - 4 and not details[0].startswith(("- ", "+ ")):
+    is_short = len(title) <= SUBJECT - 4 and one["action"] != _PART
+    if details and is_short and not details[0].startswith(("- ", "+ ")):
         first, indent = f"{_mark(one)} {title}".ljust(SUBJECT), " " * SUBJECT
         details[0] += effects
     else:
@@ -82,20 +106,37 @@ def _wrapped(text: str, indent: str) -> list[str]:
 
 
 def _details(one: Line) -> Iterator[str]:
-    """What is created or removed has all its values in the JSON."""
-    guest = one["subject"].startswith(("vm ", "container "))
     if hook_lines.is_task(one):
         yield from _of_task(one)
-    elif one["action"] in ("update", "change", "recreate", "apply"):
-        yield from _differences(one["old"], one["new"], guest=guest, whole=_mark(one) == "!")
-        if summary := one.get("summary"):
-            yield str(summary)
-    elif summary := one.get("summary"):
-        yield str(summary)
-    elif one["action"] == "rebuild":
+    elif one["action"] == _PART:
+        yield from cast("list[str]", one["new"][_PART])
+    elif one["action"] == "rebuild" and not one.get("summary"):
         # its title has the volumes and snapshots
         old = {key: value for key, value in one["old"].items() if key not in ("volumes", "snapshots")}
-        yield from _differences(old, {key: one["new"].get(key) for key in old}, guest=True, whole=True)
+        yield from _differences(one, old, {key: one["new"].get(key) for key in old})
+    elif _compares(one):
+        yield from _differences(one, one["old"], one["new"])
+    elif one["kind"] == "change" and not one.get("summary"):
+        yield from filter(None, [_describe_rest(one)])
+    if summary := one.get("summary"):
+        yield str(summary)
+
+
+def _compares(one: Line) -> bool:
+    """Return whether the line has values before and after."""
+    has_both = one["old"] and one["new"] and one["action"] != "rebuild"
+    return bool(has_both) or one["action"] in ("update", "change", "recreate", "apply")
+
+
+def _describe_rest(one: Line) -> str:
+    """Return the new values that the title lacks, for a change that has no summary of its own."""
+    said = {*re.split(r"[\s,()]+", one["change"]), one["name"]}
+    rest = {}
+    for key, value in one["new"].items():
+        words = set(re.split(r"[\s,]+", describe_value(value)))
+        if value and not key.startswith("/") and not words <= said:
+            rest[key] = value
+    return describe_entry(rest)
 
 
 def _of_task(one: Line) -> Iterator[str]:
@@ -105,50 +146,37 @@ def _of_task(one: Line) -> Iterator[str]:
         texts = [f"{sign} {text}" for sign, side in sides if isinstance(side, list) for text in side]
         yield f"{path}:" if texts else path
         yield from _first(texts, _MOST_ITEMS)
-    if summary := one.get("summary"):
-        yield str(summary)
 
 
-def _differences(
-    old: Mapping[str, object], new: Mapping[str, object], path: str = "", *, guest: bool = False, whole: bool = False
-) -> Iterator[str]:
-    for key in dict.fromkeys([*old, *new]):
-        before, after = old.get(key), new.get(key)
-        # a new file would fill the page
-        if before == after or (key.startswith("/") and key not in old and not whole):
-            continue
-        if isinstance(before, dict) and isinstance(after, dict):
-            yield from _differences(before, after, f"{path}{key}.", whole=whole)
-        elif isinstance(before, list) and isinstance(after, list) and not key.isidentifier():
-            # the lines of a file
-            texts = [f"{sign} {text}" for sign, side in (("-", before), ("+", after)) for text in side if text]
-            yield from texts if whole else _first(texts, _MOST_LINES)
-        elif (items := _items(before, after)) and (texts := _changed(*items)):
-            yield f"{path}{key}:"
+def _differences(one: Line, old: Mapping[str, object], new: Mapping[str, object]) -> Iterator[str]:
+    whole = _mark(one) == "!"
+    for difference in list_differences(old, new, one["subject"]):
+        is_file = difference.path.startswith("/") or " " in difference.path
+        if is_file and difference.lists:
+            sides = zip("-+", difference.lists, strict=True)
+            texts = [f"{sign} {text}" for sign, side in sides for text in side if text]
+            # a new file would fill the page
+            if whole or difference.old is not None:
+                yield from texts if whole else _first(texts, _MOST_LINES)
+        elif (items := _items(difference)) and (texts := _changed(*items)):
+            # "firewall rules" need no heading "rules"
+            yield from [] if describe_subject(one["subject"]).endswith(difference.path) else [f"{difference.path}:"]
             yield from texts if whole else _first(texts, _MOST_ITEMS)
         else:
-            sized = guest and key in _MIB
-            yield f"{path}{key} {_value(before, sized)} → {_value(after, sized)}"
+            yield str(difference)
 
 
 def _first(texts: Sequence[str], most: int) -> list[str]:
     return [*texts[:most], *([f"and {len(texts) - most} more lines, see pve_plan_file"] if texts[most:] else [])]
 
 
-def _items(*sides: object) -> list[list[str]]:
+def _items(difference: Difference) -> list[list[str]]:
     """Each side as lines, if they are long lists, lists of entries such as rules, or texts of several lines."""
+    sides = (difference.old, difference.new)
     given = [side for side in sides if side is not None]
     if all(isinstance(side, str) for side in given) and any("\n" in str(side).strip() for side in given):
         return [str(side or "").splitlines() for side in sides]
-    lists = [side if isinstance(side, list) else [] for side in sides]
-    long = any(len(_value(side)) > _SHORT or any(isinstance(one, dict) for one in side) for side in lists)
-    return [list(map(_entry, side)) for side in lists] if long and all(isinstance(side, list) for side in given) else []
-
-
-def _entry(value: object) -> str:
-    if isinstance(value, dict):
-        return ", ".join(f"{key} {_value(one)}" for key, one in sorted(value.items()) if one is not None)
-    return _value(value)
+    return [list(map(describe_entry, side)) for side in difference.lists or ()] if difference.is_long_list else []
 
 
 def _changed(before: Sequence[str], after: Sequence[str]) -> list[str]:
@@ -160,13 +188,3 @@ def _changed(before: Sequence[str], after: Sequence[str]) -> list[str]:
         if tag != "equal":
             found += [f"- {one}" for one in before[start:end]] + [f"+ {one}" for one in after[new_start:new_end]]
     return found
-
-
-def _value(value: object, mebibytes: bool = False) -> str:
-    if value is None or isinstance(value, bool):
-        return {None: "unset", True: "yes", False: "no"}[value]
-    if mebibytes and isinstance(value, int):
-        return f"{value // 1024} GiB" if value and value % 1024 == 0 else f"{value} MiB"
-    if isinstance(value, list):
-        return ", ".join(map(_value, value)) or "none"
-    return json.dumps(value, ensure_ascii=False) if isinstance(value, dict) or value == "" else str(value)

@@ -63,20 +63,25 @@ def _choices(host: Host, one: Data) -> Iterator[str]:
         yield f"    to remove it, set {variable_of(one['kind'])} to everything that should stay"
         yield f"      warning: with {setting}, that also removes all others that it does not list"
     else:
-        yield from _removal(one)
-    yield f"    to stop tracking it, set pve_untracked: {_flow([label(one)])}"
+        yield from _removal(host, one)
+    yield f"    to stop tracking it, add to pve_untracked: {_flow([label(one)])}"
 
 
-def _removal(one: Data) -> Iterator[str]:
+def _removal(host: Host, one: Data) -> Iterator[str]:
     kind, keys = one["kind"], one["keys"]
     variable, resource = variable_of(kind), KINDS[kind]()
     if variable == PLACEMENT:
         keys = {"name": one["id"]}
+    elif kind in GUESTS and (
+        variable not in host.values or ("pve_guests" in host.values and not host.values[variable])
+    ):
+        variable = "pve_guests"
+        keys = {"name": one["name"] or f"{kind}{one['id']}", "kind": kind, **keys}
     yield f"    to remove it, add to {variable}:"
     yield f"      - {_flow({**keys, 'state': 'absent'})}"
     if resource.guarded:
         consent = f"{one['id']} {one['name']}".strip() if kind in GUESTS else resource.consent(one["id"], {})
-        yield f"      and set {REMOVALS[kind]}: {_flow([consent])}"
+        yield f"      and add to {REMOVALS[kind]}: {_flow([consent])}"
 
 
 def _flow(value: object) -> str:

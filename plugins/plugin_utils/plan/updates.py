@@ -8,10 +8,13 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import Any
 
-from ...module_utils.core.effects import Change
+from ...module_utils.core import wording
+from ...module_utils.core.effects import INTERRUPTS, Change
 from ...module_utils.core.findings import listed
 from ...module_utils.maintenance.updates.versions import Versions
 from ..common import awx
@@ -24,6 +27,9 @@ from .page import for_approval, page
 PHASE = Phase("upgrade_plan", run_by="playbooks/upgrade.yml")
 _MOST_DIFFERENCES = 5
 _FILE, _FAIL = "pve_upgrade_plan_file", "pve_upgrade_plan_fail"
+_GUESTS = "pve_upgrade_guests"
+# What the module's refusal of a guest begins with
+_PLACE = re.compile(r"^guests\[(\d+)\][.\w]*: ")
 
 
 def _line(host: Host, step: str, change: Change, **more: object) -> dict[str, Any]:
@@ -35,7 +41,32 @@ def _versions(host: Host) -> list[Versions]:
     return [Versions.parse(entry, host.name) for entry in upgrade.found(host).get("versions", ())]
 
 
+def _list_problems(host: Host) -> list[str]:
+    """Return why the upgrade of a host would be refused, with one sentence for each guest."""
+    forecast = host.answer("upgrade.drain_forecast")
+    problems = list(map(str, upgrade.refuse_reboot(host)))
+    if "kept" not in forecast and forecast.get("msg"):
+        problems += forecast.get("problems") or [forecast["msg"]]
+    return problems
+
+
+def _list_departures(host: Host) -> Iterator[Change]:
+    """A node that only lacks its reboot is not emptied if a guest has to stay."""
+    forecast = host.answer("upgrade.drain_forecast")
+    for entry in forecast.get("changes", ()) if upgrade.has_packages(host) or not forecast.get("kept") else ():
+        place = f"to {entry['to']}" if entry.get("to") else ""
+        effects = [INTERRUPTS] if entry["vmid"] in forecast["interrupted"] else []
+        (change,) = wording.guest(entry, entry["action"], effects, place=place).changes
+        yield replace(change, new={}, summary="until the node is upgraded")
+
+
 def _changes(host: Host) -> Iterator[dict[str, Any]]:
+    if not upgrade.found(host):
+        return
+    for text in _list_problems(host):
+        yield _line(host, "upgrade.drain", Change("", _PLACE.sub("", text)), kind="problem", **_find_guest(text))
+    for change in _list_departures(host):
+        yield _line(host, "upgrade.drain", change)
     for entry in _versions(host):
         old = {name: version for name, version in sorted(entry.previous.items()) if version is not None}
         new = {name: entry.packages[name] for name in sorted(entry.previous) if name in entry.packages}
@@ -45,9 +76,20 @@ def _changes(host: Host) -> Iterator[dict[str, Any]]:
     if upgrade.found(host).get("unfinished"):
         yield _line(host, "upgrade.finish", Change("finish", "the interrupted upgrade"))
     if upgrade.would_reboot(host):
-        yield _line(host, "upgrade.reboot", Change("reboot", ""))
+        yield _line(host, "upgrade.reboot", upgrade.describe_reboot(host))
+    elif upgrade.found(host)["reboot_required"]:
+        kept = host.answer("upgrade.drain_forecast").get("kept")
+        why = f"guests {listed(kept)} keep running" if kept else "pve_upgrade_reboot is not auto"
+        text = f"{upgrade.describe_reboot(host)}. Do that yourself, because {why}"
+        yield _line(host, "upgrade.pending", Change("", text), kind="unknown", action="note")
     if kernels := host.answer("upgrade.kernel_forecast").get("removed"):
         yield _line(host, saved_plan.KERNELS, Change("remove", "old kernels", old=kernels, summary=listed(kernels)))
+
+
+def _find_guest(problem: str) -> dict[str, str]:
+    """Return the key C(interrupt) with the VMID of a guest whose interruption would solve the problem."""
+    place = _PLACE.match(problem)
+    return {"interrupt": place[1]} if place and _GUESTS in problem else {}
 
 
 def _list_changes(run: Run) -> list[Any]:
@@ -72,8 +114,23 @@ def _list_lines(run: Run) -> list[Any]:
 
 
 def _summarize(changes: Sequence[Any]) -> str:
-    hosts = dict.fromkeys(line["host"] for line in changes)
+    if problems := sum(line["kind"] == "problem" for line in changes):
+        return f"upgrade.yml would fail: {problems} problem{'s' * (problems != 1)}, marked with x."
+    hosts = dict.fromkeys(line["host"] for line in changes if line["kind"] == "change")
     return f"upgrade.yml would change {listed(hosts)}." if hosts else "No host has updates."
+
+
+def _advise(host: Host, changes: Sequence[Any]) -> list[str]:
+    """Return the variable that lets the guests in the way be interrupted. The first rule that fits counts."""
+    rules = {line["interrupt"]: "interrupt" for line in changes if "interrupt" in line}
+    if not rules:
+        return []
+    for name, rule in host.values.get(_GUESTS, {}).items():
+        rules.setdefault(str(name), rule)
+    return [
+        "To let the upgrade interrupt these guests, put this into the inventory:",
+        f"  {_GUESTS}: {json.dumps(rules)}",
+    ]
 
 
 def _warn(text: str) -> Call:
@@ -128,9 +185,9 @@ def messages(host: Host) -> list[dict[str, object]]:
     """A terminal shows the end of a message, and AWX only its beginning."""
     changes = _list_changes(host.run)
     if awx.has_events(host.run.variables):
-        parts = awx.events(for_approval(changes, _summarize(changes)))
+        parts = awx.events([*for_approval(changes, _summarize(changes)), *_advise(host, changes)])
     else:
-        parts = [[*page(changes), _summarize(changes)]]
+        parts = [[*page(changes), *_advise(host, changes), _summarize(changes)]]
     return [{"label": f"{number} of {len(parts)}", "lines": part} for number, part in enumerate(parts, 1)]
 
 
@@ -161,8 +218,10 @@ def returned(host: Host) -> dict[str, str]:
 
 @PHASE.step(reads=True)
 def verdict(host: Host) -> Work:
-    changes = _list_changes(host.run)
-    if changes and host.values.get(_FAIL):
+    changes = [line for line in _list_changes(host.run) if line["kind"] != "unknown"]
+    if any(line["kind"] == "problem" for line in changes):
+        yield Problem(_summarize(changes))
+    elif changes and host.values.get(_FAIL):
         yield Problem(f"{_FAIL}: {_summarize(changes)}")
     elif changes and host.values.get("pve_plan_fail") and request.is_extra("pve_plan_fail", host.run.loader):
         yield _warn(f"pve_plan_fail only applies to plan.yml. To make upgrade.yml --check fail, set {_FAIL}.")

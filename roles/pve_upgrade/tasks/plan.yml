@@ -29,6 +29,6 @@
     aggregate: false
   run_once: true
 
-- name: Fail with pve_upgrade_plan_fail if there is something to do
+- name: Fail if the upgrade would fail, or with pve_upgrade_plan_fail if there is something to do
   baremetal.proxmox.step: {name: upgrade_plan.verdict}
   run_once: true

@@ -43,6 +43,7 @@ class AclEntry(Held):
 
     name = "ACL entry"
     plural = "ACL entries"
+    essentials = None
     path = ACL
     reported = ("type", "ugid_type", "held", "directory")
     fields = (
@@ -52,6 +53,14 @@ class AclEntry(Held):
     def check(self, item: Item) -> Iterable[Finding]:
         if item["ugid"] == ROOT:
             yield Finding("ugid", f"{ROOT} always has all permissions, so Proxmox stores no entries for it")
+
+    def summary(self, change: Any) -> str:
+        item = self.head(change.key, None)
+        grant = f"the role {item[self.key.option]} on {item['path']}"
+        if change.action == "create":
+            reach = "and below" if change.to_set.get("propagate", True) else "only"
+            return f"{item['ugid']} gets {grant} {reach}"
+        return f"{item['ugid']} loses {grant}" if change.action == "delete" else ""
 
     def parameters(self, item: Item) -> dict[str, Any]:
         """What says which entry it is."""

@@ -45,6 +45,7 @@ class Pool(Emptied):
     awaited = True
     runner = "resources.access.pool_run.PoolModule"
     variable = "pve_access_pools"
+    essentials = {"vms": "guests {}", "storage": "storages {}"}
     description = (
         "Creates, changes and removes resource pools, which group guests, storages and VNets for permissions.",
     )

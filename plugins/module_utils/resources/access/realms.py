@@ -94,6 +94,12 @@ class Realm(DirectoryRealm, AccessResource):
     plural = "authentication realms"
     module = "realm"
     variable = "pve_access_realms"
+    essentials = {
+        "server1": "server {}",
+        "base_dn": "base DN {}",
+        "issuer_url": "issuer {}",
+        "autocreate": "creates users at their login",
+    }
     description = (
         "Creates, changes and removes authentication realms: Active Directory, LDAP and OpenID Connect.",
         "The built-in realms C(pam) and C(pve) can be changed, but not removed.",
@@ -326,6 +332,8 @@ class RealmSyncJob(AccessResource):
     plural = "realm sync jobs"
     module = "realm_sync_job"
     variable = "pve_access_realm_sync_jobs"
+    essentials = {"realm": "syncs the realm {}", "schedule": "schedule {}", "enabled": ("", "disabled")}
+    outlives = "the synced users and groups stay"
     description = (
         "Creates, changes and removes jobs that synchronize users and groups from LDAP and Active Directory.",
     )

@@ -192,6 +192,11 @@ def _keeping(api: Any, change: Any) -> Iterator[Keep]:
 class Token(ApiToken, Emptied):
     module = "token"
     variable = "pve_access_tokens"
+    essentials = {
+        "privsep": ("limited to its own ACL entries", "has all permissions of its user"),
+        "expire": ("expires at {} (Unix time)", "never expires"),
+        "secret_file": "secret in {}",
+    }
     description = (
         "Creates, changes and removes API tokens.",
         "Proxmox returns the secret of a token only once. The module writes it to O(config[].secret_file) or returns it.",

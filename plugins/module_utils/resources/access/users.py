@@ -65,6 +65,7 @@ class Group(Emptied):
     plural = "user groups"
     module = "group"
     variable = "pve_access_groups"
+    essentials = {"comment": "comment: {}"}
     peers = ("pve_groups",)
     description = (
         "Creates, changes and removes user groups.",
@@ -105,6 +106,7 @@ class Role(Emptied):
     plural = "roles"
     module = "role"
     variable = "pve_access_roles"
+    essentials = {"privs": ("allows {}", "allows nothing")}
     peers = ("pve_roles",)
     description = ("Creates, changes and removes roles, which are sets of privileges.",)
     notes = (
@@ -185,6 +187,7 @@ class User(Emptied):
     plural = "users"
     module = "user"
     variable = "pve_access_users"
+    essentials = {"groups": ("member of {}", "in no group"), "enable": ("", "disabled"), "email": "email {}"}
     peers = ("pve_users",)
     description = ("Creates, changes and removes users.",)
     notes = (

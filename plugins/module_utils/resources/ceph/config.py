@@ -73,6 +73,7 @@ class CephSetting(CephResource):
     plural = "Ceph settings"
     module = "ceph_config"
     variable = "pve_ceph_settings"
+    essentials = {"value": "value {}"}
     description = (
         "Sets and removes settings in the configuration database of the Ceph monitors.",
         "Equal values compare as equal in any notation, such as V(4G) and V(4294967296) for a size.",

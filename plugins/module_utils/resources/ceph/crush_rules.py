@@ -34,6 +34,7 @@ class CrushRule(CephResource):
     plural = "CRUSH rules"
     module = "ceph_crush_rule"
     variable = "pve_ceph_crush_rules"
+    essentials = {"failure_domain": "one copy per {}", "device_class": "on {} devices"}
     description = (
         "Creates and removes CRUSH rules, which say on which OSDs a pool stores its data.",
         "Ceph cannot change a rule. O(config[].recreate) replaces one that no pool uses.",

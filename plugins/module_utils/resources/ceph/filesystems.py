@@ -42,6 +42,7 @@ class CephFs(CephResource):
     plural = "CephFS file systems"
     module = "ceph_fs"
     variable = "pve_ceph_filesystems"
+    essentials = {"add_storage": "with a storage"}
     peers = ("pve_ceph_fs",)
     description = (
         "Creates, extends and removes CephFS file systems, and waits until each has an active metadata server (MDS).",

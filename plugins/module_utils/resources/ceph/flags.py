@@ -45,6 +45,7 @@ class Flag(CephResource, AtOnce):
     module = "ceph_flags"
     runner = "resources.ceph.common.CephApiModule"
     variable = "pve_ceph_flags"
+    essentials = {"value": "set"}
     description = (
         "Sets and clears the cluster-wide OSD flags of Ceph, such as C(noout).",
         "A flag exists while it is set. O(state=merged) only changes the listed flags, O(state=overridden) also clears all"

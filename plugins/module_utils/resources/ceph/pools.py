@@ -108,6 +108,12 @@ class CephPool(CephResource):
     plural = "Ceph pools"
     module = "ceph_pool"
     variable = "pve_ceph_pools"
+    essentials = {
+        "size": "{} copies",
+        "min_size": "writable with {}",
+        "crush_rule": "rule {}",
+        "add_storages": "with a storage",
+    }
     state_variable = "pve_ceph_pools_state"
     description = (
         "Creates, changes and removes Ceph pools.",

@@ -90,6 +90,7 @@ class S3User(_OfGateway):
     plural = "S3 users"
     module = "ceph_rgw_user"
     variable = "pve_ceph_rgw_users"
+    essentials = {"quota": ("quota {}", "no quota"), "secret_file": "keys in {}"}
     description = (
         "Creates, changes and removes users of the object gateways.",
         "Ceph generates the access key and the secret key of a user. The module writes both to O(config[].secret_file).",
@@ -209,6 +210,7 @@ class S3Bucket(_OfGateway):
     plural = "S3 buckets"
     module = "ceph_rgw_bucket"
     variable = "pve_ceph_rgw_buckets"
+    essentials = {"owner": "owned by {}"}
     description = ("Creates and removes buckets of the object gateways.",)
     notes = ("A bucket that contains objects cannot be removed.",)
     examples = """

@@ -62,6 +62,11 @@ class GuestFirewall(WithLists):
     plural = "firewalls of guests"
     module = "guest_firewall"
     variable = "pve_guest_firewalls"
+    essentials = {
+        "enable": ("enabled", "not enabled"),
+        "policy_in": "incoming policy {}",
+        "rules": ("rules: {}", "no rules"),
+    }
     state_variable = "pve_guest_firewall_state"
     description = (
         "Manages the firewall options, aliases, IP sets and rules of VMs and containers, on whatever node they are.",

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import contextlib
 import ipaddress
-import os
 import re
 import socket
 import struct
@@ -23,6 +22,7 @@ from typing import Any
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
 from ...core.resource import Resource
+from ...node.ssh_session import find_session
 from ...view.cluster import ClusterView
 from .backends import check_separation
 from .cutoff import Dependents
@@ -150,22 +150,9 @@ def _own_address(host: str) -> str | None:
 
 
 def ssh_port(proc: str = "/proc") -> int:
-    """The one that the run uses. sudo removes the variable, but its parent processes still have it."""
-    session = (os.environ.get("SSH_CONNECTION") or _above(proc, os.getppid())).split()
-    return int(session[3]) if len(session) == 4 and session[3].isdigit() else SSH
-
-
-def _above(proc: str, process: int) -> str:
-    """SSH_CONNECTION of the nearest parent process that has it."""
-    with contextlib.suppress(OSError, StopIteration, ValueError):
-        while process > 1:
-            with open(f"{proc}/{process}/environ", "rb") as file:
-                variables = file.read().decode(errors="replace").split("\0")
-            if found := next((one for one in variables if one.startswith("SSH_CONNECTION=")), None):
-                return found.partition("=")[2]
-            with open(f"{proc}/{process}/status", encoding="utf-8", errors="replace") as file:
-                process = int(next(line for line in file if line.startswith("PPid:")).split()[1])
-    return ""
+    """The one that the run uses."""
+    session = find_session(proc)
+    return int(session.server_port) if session and session.server_port.isdigit() else SSH
 
 
 def ssh_peers(port: int) -> set[str]:

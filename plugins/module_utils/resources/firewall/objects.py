@@ -194,6 +194,7 @@ class Alias(_Named):
     plural = "firewall aliases"
     module = "firewall_alias"
     variable = "pve_firewall_aliases"
+    essentials = {"cidr": "stands for {}"}
     description = ("Creates, changes and removes aliases: names for addresses and networks in firewall rules.",)
     notes = (
         "The alias V(local_network) replaces the network that Proxmox detects for each node, and whose hosts can always reach the"
@@ -260,6 +261,7 @@ class IpSet(_Collection):
     plural = "IP sets of the firewall"
     module = "firewall_ipset"
     variable = "pve_firewall_ipsets"
+    essentials = {"members": ("members: {}", "no members")}
     description = ("Creates, changes and removes IP sets: lists of addresses for firewall rules.",)
     notes = (
         "Members of the IP set V(management) can reach the API, SSH on port 22, the consoles and live migration on every node."
@@ -360,6 +362,7 @@ class SecurityGroup(_Collection, WithLists):
     plural = "security groups of the firewall"
     module = "firewall_group"
     variable = "pve_firewall_groups"
+    essentials = {"rules": ("rules: {}", "no rules")}
     description = ("Creates, changes and removes security groups: lists of rules that other firewall rules can apply.",)
     notes = (
         ORDER_NOTE,

@@ -47,6 +47,7 @@ _FULL = re.compile("No space left on device|out of space|insufficient free space
 class ManagedGuest(GuestDefinition):
     """What the engine asks about any resource. C(run.py) checks and makes the changes."""
 
+    essentials = None
     runner = "resources.guests.run.GuestModule"
     separable = True
     reads_absent = True
@@ -231,6 +232,8 @@ class ManagedGuest(GuestDefinition):
         if change.action == "create" and not change.note:
             # before Proxmox VE is installed, nothing is predicted
             return effects.summarize_new_guest(parse_options(change.goal.values))
+        if change.action == "delete" and not change.note:
+            return effects.summarize_removal(plan_change(self.kind, change))
         return change.note
 
     def effects(self, change: Any) -> Iterable[str]:

@@ -88,6 +88,7 @@ class GuestImage(Resource):
     options = {"workers": many_at_once.OPTION}
     runner = "resources.guests.image_files.run.ImageModule"
     variable = "pve_guest_images"
+    essentials = {"url": "from {}", "reference": "from {}", "nodes": "on {}"}
     # Nobody can tell where an existing file came from, so an inventory that is gathered has none
     part = "files"
     description = (

@@ -31,6 +31,7 @@ from .slots import number_of_bytes
 
 # Proxmox's own preconditions tell these, and know more
 _LEFT_TO_PROXMOX = ("HA rule", "path", "mapping")
+ALLOW_RESTART = "Allow it to be restarted on its new node"
 
 
 def list_refusals(findings: Iterable[Finding]) -> list[Finding]:
@@ -247,8 +248,7 @@ class Migration:
 
     def _check_container(self) -> Iterator[Finding]:
         if self.status.is_running and not self.may_restart:
-            hint = "Allow it to be restarted on its new node"
-            yield Finding("", f"{self.guest.title} is running, and containers cannot be migrated live", hint)
+            yield Finding("", f"{self.guest.title} is running, and containers cannot be migrated live", ALLOW_RESTART)
         for name, mount in sorted(self.config.disks.items()):
             if mount.is_path and not mount.shared:
                 hint = "Add shared: true to the mount point if the target has the same directory"

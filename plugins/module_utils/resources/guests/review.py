@@ -270,4 +270,5 @@ class Review:
         for plan in self._list_new():
             whole = self._whole_guests.get(plan.vmid, plan)
             self.plans[plan.vmid] = whole
-            self.changes[plan.vmid] = replace(self.changes[plan.vmid], note=effects.summarize_new_guest(whole.after))
+            note = effects.summarize_new_guest(whole.after)
+            self.changes[plan.vmid] = replace(self.changes[plan.vmid], note=note, node=whole.after.node or "")

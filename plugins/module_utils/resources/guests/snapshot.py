@@ -24,6 +24,7 @@ class Snapshot(Resource):
     name = "snapshot"
     plural = "guest snapshots"
     module = "guest_snapshot"
+    essentials = {"vmstate": ("with the memory", "disks only")}
     description = (
         "Creates and removes snapshots of VMs and containers, and changes their descriptions.",
         "A guest is found by its VMID, on whatever node it runs.",

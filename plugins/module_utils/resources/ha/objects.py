@@ -85,6 +85,8 @@ class HaGroup(_OnNodes):
     name = "HA group"
     plural = "HA groups"
     module = "ha_group"
+    essentials = {"nodes": "nodes {}", "restricted": "no other nodes"}
+    outlives = "its guests stay"
     description = ("Creates, changes and removes HA groups, which say on which nodes HA resources run.",)
     examples = """
 - name: Prefer the nodes with fast disks
@@ -141,6 +143,8 @@ class HaResource(Resource):
     module = "ha_resource"
     awaited = True
     variable = "pve_ha_guests"
+    essentials = {"state": "HA keeps the guest {}"}
+    outlives = "the guest itself stays, without HA"
     state_variable = "pve_ha_state"
     # gathered together with its rules
     part = "ha"
@@ -254,6 +258,8 @@ class HaRule(_OnNodes):
     name = "HA rule"
     plural = "HA rules"
     module = "ha_rule"
+    essentials = None
+    outlives = "its guests stay"
     description = (
         "Creates, changes and removes HA rules, which say on which nodes HA resources run, and whether they run together.",
         "All rules are checked together before anything is changed. Rules that contradict each other are refused.",
@@ -311,6 +317,18 @@ class HaRule(_OnNodes):
     )
     since = (9, 0)
     instead = "ha_group"
+
+    def summary(self, change: Any) -> str:
+        if change.action != "create":
+            return ""
+        rule = outcome(self, change)[1]
+        is_negative, guests = rule.get("affinity") == "negative", listed(rule["resources"])
+        if nodes := rule.get("nodes"):
+            how = ", or else stopped" if rule.get("strict") else " if possible"
+            text = f"keeps {guests} {'off' if is_negative else 'on'} {listed(nodes)}{how}"
+        else:
+            text = f"keeps {guests} on {'different nodes' if is_negative else 'the same node'}"
+        return f"{text}, but is disabled" if rule.get("disable") else text
 
     def prepare(self, values: Item, present: Item | None) -> Item:
         """Older releases refuse the default affinity of a node affinity rule."""

@@ -41,6 +41,7 @@ class User(Held, BackupServerResource):
     plural = "users"
     module = "pbs_user"
     variable = "pbs_server_users"
+    essentials = {"enable": ("enabled", "disabled"), "email": "email {}"}
     description = ("Creates, changes and removes users of a Proxmox Backup Server.",)
     notes = (
         "C(root@pam) and the user of the connection cannot be removed.",
@@ -132,6 +133,11 @@ class User(Held, BackupServerResource):
 class Token(ApiToken, BackupServerResource):
     module = "pbs_token"
     variable = "pbs_server_tokens"
+    essentials = {
+        "enable": ("", "disabled"),
+        "expire": ("expires at {} (Unix time)", "never expires"),
+        "secret_file": "secret in {}",
+    }
     description = (
         "Creates, changes and removes API tokens of a Proxmox Backup Server.",
         "The server returns the secret of a token only once. The module writes it to O(config[].secret_file) or returns it.",

@@ -136,11 +136,23 @@ def _reused(api: Any, path: str, *, s3: bool) -> bool:
     return os.path.isdir(f"{path}/.chunks") and _on_own_disk(api, path)
 
 
+def starts_empty(api: Any, item: Mapping[str, Any]) -> bool:
+    """Return whether a new datastore cannot find backups in its place."""
+    if item.get("reuse_datastore") or _on_s3(item):
+        return False
+    return bool(api.host) or not os.path.isdir(f"{item['path']}/.chunks")
+
+
 class Datastore(BackupServerResource):
     name = "datastore"
     plural = "datastores"
     module = "pbs_datastore"
     variable = "pbs_server_datastores"
+    essentials = {
+        "path": "in {}",
+        "gc_schedule": ("garbage collection {}", "no garbage collection"),
+        "reuse_datastore": "keeps the backups that are there",
+    }
     description = (
         "Creates, changes and removes datastores.",
         "Creating a datastore takes a while, because the server creates 65536 directories for chunks.",

@@ -67,11 +67,43 @@ def _moved(before: Item, after: Item) -> bool:
     return any(before.get(name) != after.get(name) for name in map(option_name, _SCOPE))
 
 
-class PruneJob(BackupServerResource):
+class _RemovingJob(BackupServerResource):
+    """A job that can remove backups. It destroys nothing where there are none."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        # the jobs that work on an empty place
+        self._idle: set[str] = set()
+
+    def removes_more(self, before: Item, after: Item) -> bool:
+        """Return whether the job removes backups that it has kept so far."""
+        raise NotImplementedError
+
+    def effects(self, change: Any) -> Iterable[str]:
+        if change.key not in self._idle and self.removes_more(*_before_and_after(change)):
+            yield DESTROYS
+
+    def find_idle(self, api: Api, changes: Sequence[Change]) -> None:
+        """Only a plan shows the effects, so other runs do not ask."""
+        self._idle = set()
+        for change in changes if api.only_compares else ():
+            before, after = _before_and_after(change)
+            is_local = after.get("sync_direction") != "push"
+            if (
+                is_local
+                and self.removes_more(before, after)
+                and vanishing.holds_nothing(api, after["store"], after.get("ns") or "")
+            ):
+                self._idle.add(change.key)
+
+
+class PruneJob(_RemovingJob):
     name = "prune job"
     plural = "prune jobs"
     module = "pbs_prune_job"
     variable = "pbs_server_prune_jobs"
+    essentials = {"store": "prunes {}", "ns": "namespace {}", "schedule": "schedule {}", "disable": ("disabled", "")}
+    outlives = "the backups stay"
     description = (
         "Creates, changes and removes prune jobs, which remove old backups from a datastore.",
         "The C(keep_) options are applied in the order from O(config[].keep_last) to O(config[].keep_yearly). Each of them"
@@ -104,18 +136,17 @@ class PruneJob(BackupServerResource):
         *map(_keep, ("hour", "day", "week", "month", "year")),
     )
 
-    def effects(self, change: Any) -> Iterable[str]:
-        """Whether the job removes backups that it has kept so far."""
-        before, after = _before_and_after(change)
+    def removes_more(self, before: Item, after: Item) -> bool:
         old, new = ({} if job.get("disable") else _retention(job) for job in (before, after))
-        if keeps_fewer(old, new) or (new and _moved(before, after)):
-            yield DESTROYS
+        return keeps_fewer(old, new) or bool(new and _moved(before, after))
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        self.find_idle(api, changes)
         yield from super().problems(api, changes)
         yield from self._refuse_losses(api, changes, prediction.read_items(api, self))
 
     def early_problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        self.find_idle(api, changes)
         return self._refuse_losses(api, changes, {})
 
     def _refuse_losses(self, api: Api, changes: Sequence[Change], jobs: Mapping[str, Item]) -> Iterator[Finding]:
@@ -133,6 +164,8 @@ class VerifyJob(BackupServerResource):
     plural = "verification jobs"
     module = "pbs_verify_job"
     variable = "pbs_server_verify_jobs"
+    essentials = {"store": "verifies {}", "ns": "namespace {}", "schedule": ("schedule {}", "no schedule")}
+    outlives = "the backups stay"
     description = ("Creates, changes and removes verification jobs, which compare backups with their checksums.",)
     examples = """
 - name: Verify new backups on Sundays, and all others every 30 days
@@ -172,11 +205,20 @@ def read_writers(api: Api) -> list[mirrors.Writer]:
     return list(mirrors.list_writers(api.get("/access/acl")))
 
 
-class SyncJob(BackupServerResource):
+class SyncJob(_RemovingJob):
     name = "sync job"
     plural = "sync jobs"
     module = "pbs_sync_job"
     variable = "pbs_server_sync_jobs"
+    essentials = {
+        "sync_direction": "{}",
+        "remote": "remote {}",
+        "remote_store": "other datastore {}",
+        "store": "own datastore {}",
+        "schedule": ("schedule {}", "no schedule"),
+        "remove_vanished": "removes what the source has lost",
+    }
+    outlives = "the copies stay"
     description = ("Creates, changes and removes sync jobs, which copy backups between datastores or backup servers.",)
     notes = (
         "M(baremetal.proxmox.pbs_remote) defines the other server.",
@@ -283,13 +325,11 @@ class SyncJob(BackupServerResource):
             values["associated_key"] = sorted({*values["associated_key"], *present.get("associated_key", ())})
         return super().prepare(values, present)
 
-    def effects(self, change: Any) -> Iterable[str]:
-        yield from super().effects(change)
-        before, after = _before_and_after(change)
-        if after.get("remove_vanished") and (not before.get("remove_vanished") or _moved(before, after)):
-            yield DESTROYS
+    def removes_more(self, before: Item, after: Item) -> bool:
+        return bool(after.get("remove_vanished")) and (not before.get("remove_vanished") or _moved(before, after))
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        self.find_idle(api, changes)
         yield from super().problems(api, changes)
         for change in changes:
             job = _before_and_after(change)[1]
@@ -305,6 +345,7 @@ class SyncJob(BackupServerResource):
             yield from self._protect_copies(api, changes)
 
     def early_problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        self.find_idle(api, changes)
         return self._refuse_losses(api, changes, {}, [])
 
     def _refuse_losses(

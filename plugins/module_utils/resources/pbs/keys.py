@@ -37,6 +37,7 @@ class EncryptionKey(BackupServerResource):
     plural = "encryption keys of sync jobs"
     module = "pbs_encryption_key"
     variable = "pbs_server_encryption_keys"
+    essentials = {"archived": ("archived", "active")}
     since = (4, 1, 9)
     description = (
         "Adds, archives and removes the keys with which sync jobs encrypt what they push, and decrypt what they pull.",

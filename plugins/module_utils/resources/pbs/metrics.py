@@ -20,6 +20,7 @@ class ServerMetrics(BackupServerResource):
     plural = "metric servers"
     module = "pbs_metric_server"
     variable = "pbs_server_metric_servers"
+    essentials = {"url": "sends to {}", "host": "sends to {}"}
     description = ("Creates, changes and removes the InfluxDB servers that a backup server sends its metrics to.",)
     notes = ("The backup server connects to the server before it saves the settings, unless it is not enabled.",)
     examples = """

@@ -36,6 +36,12 @@ class ServerRealm(DirectoryRealm, BackupServerResource):
     plural = "authentication realms"
     module = "pbs_realm"
     variable = "pbs_server_realms"
+    essentials = {
+        "server1": "server {}",
+        "base_dn": "base DN {}",
+        "issuer_url": "issuer {}",
+        "autocreate": "creates users at their login",
+    }
     description = ("Creates, changes and removes authentication realms: Active Directory, LDAP and OpenID Connect.",)
     notes = (
         "The backup server connects to a directory before it saves the realm, so the directory has to be reachable.",

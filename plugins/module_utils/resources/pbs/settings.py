@@ -30,6 +30,7 @@ class Remote(BackupServerResource):
     plural = "remotes"
     module = "pbs_remote"
     variable = "pbs_server_remotes"
+    essentials = {"host": "server {}", "auth_id": "logs in as {}"}
     description = (
         "Creates, changes and removes remotes: other Proxmox Backup Servers that sync jobs pull from or push to.",
     )
@@ -83,6 +84,7 @@ class TrafficControl(BackupServerResource):
     plural = "traffic control rules"
     module = "pbs_traffic_control"
     variable = "pbs_server_traffic_controls"
+    essentials = {"network": "for {}", "timeframe": "during {}"}
     description = ("Creates, changes and removes traffic control rules, which limit the bandwidth of clients.",)
     examples = """
 - name: Limit the bandwidth of backups during office hours
@@ -132,6 +134,7 @@ class S3Endpoint(BackupServerResource):
     plural = "S3 endpoints"
     module = "pbs_s3_endpoint"
     variable = "pbs_server_s3_endpoints"
+    essentials = {"endpoint": "at {}"}
     since = (4, 0)
     description = ("Creates, changes and removes S3 endpoints, which datastores can use as their backend.",)
     notes = (

@@ -17,6 +17,7 @@ from ...core.findings import Finding, listed
 from ...core.resource import Item
 from ..relations import mirrors, pruning
 from .contents import inside
+from .datastores import Datastore, starts_empty
 
 _COPY_BACK = "Set it to false until they are copied back"
 
@@ -48,6 +49,17 @@ class _End:
     @property
     def is_empty(self) -> bool:
         return not any(map(self.list_groups, self.namespaces))
+
+
+def holds_nothing(api: Api, store: str, namespace: str) -> bool:
+    """Return whether a namespace and those below it are known to have no backups, once the run has created its datastore."""
+    if store in api.expected(Datastore):
+        item = api.forecast.items.get(Datastore, {}).get(store) if api.forecast else None
+        return bool(item and not api.forecast.adopts_disks and starts_empty(api, item))
+    try:
+        return api.installed and _End(api, store, namespace).is_empty
+    except (ApiError, ConnectionLost):
+        return False
 
 
 def check(api: Api, change: Change, job: Item, *, is_new_target: bool) -> Iterator[Finding]:

@@ -43,6 +43,8 @@ class Forecast:
         self.parts: Sequence[Any] = ()
         self.items: dict[type[Resource], dict[str, Item]] = {}
         self.guests: dict[str, Item] = {}
+        # In a plan: an earlier step takes a disk or a pool into use that has data already
+        self.adopts_disks = False
         # In a plan, by node: the interfaces that an earlier step leaves, and the memory of a node that joins
         self.interfaces: dict[str, Mapping[str, Item]] = {}
         self.joining: dict[str, int] = {}

@@ -73,6 +73,7 @@ class Fabric(FabricObject):
     plural = "SDN fabrics"
     option = "fabrics"
     variable = "pve_sdn_fabrics"
+    essentials = {"ip_prefix": "addresses from {}"}
     path = f"{PATH}/fabrics/fabric"
     key = Field(
         "id",
@@ -128,6 +129,7 @@ class FabricNode(FabricObject):
     plural = "nodes of SDN fabrics"
     option = "fabric_nodes"
     variable = "pve_sdn_fabric_nodes"
+    essentials = {"ip": "address {}", "interfaces": "interfaces: {}"}
     path = f"{PATH}/fabrics/node/{{fabric_id}}"
     reported = ("protocol",)
     key = Field(

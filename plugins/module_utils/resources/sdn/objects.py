@@ -73,6 +73,7 @@ class Controller(SdnObject):
     plural = "SDN controllers"
     option = "controllers"
     variable = "pve_sdn_controllers"
+    essentials = {"asn": "AS {}", "peers": "peers {}"}
     path = f"{PATH}/controllers"
     key = Field(
         "controller",
@@ -139,6 +140,7 @@ class Zone(SdnObject):
     plural = "SDN zones"
     option = "zones"
     variable = "pve_sdn_zones"
+    essentials = {"bridge": "bridge {}", "nodes": ("on {}", "on all nodes")}
     path = f"{PATH}/zones"
     key = Field("zone", "Name of the zone, 2 to 8 letters and digits.", **_SHORT)
     discriminator = Field(
@@ -208,6 +210,7 @@ class Vnet(SdnObject):
     plural = "SDN VNets"
     option = "vnets"
     variable = "pve_sdn_vnets"
+    essentials = {"zone": "in zone {}", "tag": "tag {}"}
     path = f"{PATH}/vnets"
     reported = ("type",)
     key = Field("vnet", "Name of the VNet, 2 to 8 letters and digits. Guests use it as a bridge.", **_SHORT)
@@ -257,6 +260,7 @@ class Subnet(SdnObject):
     plural = "SDN subnets"
     option = "subnets"
     variable = "pve_sdn_subnets"
+    essentials = {"gateway": ("gateway {}", "no gateway"), "snat": "with NAT", "dhcp_range": "DHCP: {}"}
     path = f"{PATH}/vnets/{{vnet}}/subnets"
     reported = ("type", "id", "cidr", "network", "mask", "zone")
     key = Field("subnet", "Network, such as V(10.50.0.0/24).", Kind("network", read_network, str))

@@ -39,6 +39,7 @@ def _url(example: str) -> Field:
 
 
 class _Service(SdnObject):
+    essentials = {"url": "at {}"}
     immediate = True
     recreatable = False
 

@@ -96,6 +96,18 @@ def test_idle_plays_share_a_line_and_messages_keep_repeated_lines(command: list[
 
 
 @pytest.mark.slow
+def test_verdict_is_the_last_line_of_a_plan(command: list[str]) -> None:
+    play = yaml.safe_load((ROOT / "playbooks/plan.yml").read_text())[-1]
+    facts = {"__pve_plan": {"lines": []}, "__pve_compared": {"planned": []}}
+    tasks = [{"ansible.builtin.set_fact": facts}, *play["tasks"]]
+    Path(command[-1]).write_text(yaml.safe_dump([{**play, "hosts": "all", "tasks": tasks}]))
+    done = subprocess.run(command, env=environment(), capture_output=True, text=True, check=False)
+    verdict = "Nothing to do. site.yml would not fail, as far as the plan can tell.\n"
+    assert plain(done.stdout).endswith(f"Nothing was changed (N)\n{verdict}")
+    assert done.stdout.count(verdict) == 1
+
+
+@pytest.mark.slow
 def test_two_playbooks_in_one_run(command: list[str]) -> None:
     Path(command[-1]).write_text(yaml.safe_dump(PLAYS[:1]))
     done = subprocess.run([*command, command[-1]], env=environment(), capture_output=True, text=True, check=False)

@@ -112,7 +112,7 @@ def test_result_follows_the_order_of_the_controller(states, result):
 def test_texts_are_one_line_without_secrets():
     new = {"memory": 1024, "url": "https://example.org/hook/abc"}
     run(lambda: make(Change("update", "a\n\x1b\udc80b s3cret-Pass!", (), {"memory": 512}, new, tuple(new))))
-    assert recorded() == [("done", "update a b ********: memory 512 -> 1024, url")]
+    assert recorded() == [("done", "update a b ********: memory 512 → 1024; url")]
 
 
 def test_longest_lines_fit_into_a_file():
@@ -209,9 +209,15 @@ def update(old, new, subject="pool prod"):
     [
         ({"vms": [120, 200]}, {"vms": [120, 130]}, "vms -200 +130"),
         ({"groups": ["ops"]}, {}, "groups -ops"),
-        ({"schedule": "sat 02:00"}, {"schedule": "12:00"}, "schedule sat 02:00 -> 12:00"),
-        ({"cores": 2}, {"onboot": True}, "cores 2 -> unset, onboot -> true"),
-        ({"disks": {"a": {"size": "1G"}}}, {"disks": {"a": {"size": "2G"}, "b": {}}}, "disks a size 1G -> 2G; +b"),
+        ({"schedule": "sat 02:00"}, {"schedule": "12:00"}, "schedule sat 02:00 → 12:00"),
+        ({"cores": 2}, {"onboot": True}, "cores 2 → unset; onboot unset → yes"),
+        (
+            {"disks": {"a": {"size": "1G"}}},
+            {"disks": {"a": {"size": "2G"}, "b": {"size": "4G"}}},
+            "disks.a.size 1G → 2G; disks.b unset → (size 4G)",
+        ),
+        ({"boot": ["scsi0"]}, {"boot": ["ide2", "scsi0"]}, "boot scsi0 → ide2, scsi0"),
+        ({}, {"rules": [{"type": "in", "action": "DROP", "comment": "hunter2"}]}, "rules +(in DROP)"),
         ({"comment": "hunter2"}, {"comment": "hunter3"}, "comment"),
         ({"server": "a"}, {"server": "nas:hunter2@b"}, "server"),
         ({"source": "a"}, {"source": "https://b/hunter2"}, "source"),

@@ -163,4 +163,7 @@ def test_plan_summarizes_what_a_new_clone_inherits(tmp_path, monkeypatch):
     Estate(tmp_path, monkeypatch).play(
         {"name": "a", "kind": "vm", "vmid": 100, "clone": 900, "address": "192.0.2.8"}, check=True
     )
-    assert declared[0].summary == "on pve1, clone of 900, memory 1024 MiB, scsi0 4G on local-lvm, address 192.0.2.8/24"
+    assert (
+        declared[0].summary
+        == "on pve1, clone of 900, memory 1 GiB, scsi0 4G on local-lvm, net0 on vmbr0 VLAN 30, address 192.0.2.8/24, started"
+    )

@@ -154,7 +154,7 @@ def test_calls_and_losses(site):
     site.in_service(VM | {"disks": {"scsi1": "1G"}})
     result = site.converge(asked(VM))
     assert result["done"] == [
-        "rebuild vm 310: loses tank:vm-310-cloudinit, tank:vm-310-disk-0, tank:vm-310-disk-1, snapshot monday"
+        "rebuild vm 310 (shop): loses tank:vm-310-cloudinit, tank:vm-310-disk-0, tank:vm-310-disk-1, snapshot monday"
     ]
     assert site.calls() == [
         "POST /nodes/pve2/qemu/310/status/shutdown",

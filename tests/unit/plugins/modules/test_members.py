@@ -63,7 +63,7 @@ def test_guest_of_somebody_else_stays(shared):
 
 
 def test_guest_that_was_listed_leaves_once(shared):
-    assert f"! pool prod vms 120, 130, 200 → 120, 200 (interrupts) guest 130 {LOSSES}" in shared.plan(prod(120))
+    assert f"! pool prod vms -130 (interrupts) guest 130 {LOSSES}" in shared.plan(prod(120))
     shared.site(prod(120), only=["guest"])
     assert shared.site(prod(120)) == ["update pool prod: vms -130"]
     assert f"guest 130 {LOSSES}" in shared.warned
@@ -104,7 +104,7 @@ def test_guest_moves_to_the_only_pool_that_lists_it(shared):
 
 def test_move_out_of_an_unlisted_pool_is_marked(shared):
     inventory = prod(pve_access_pools=[{"poolid": "test", "vms": [200], "allow_move": True}])
-    assert f"! create pool test guest 200 {LOSSES}" in shared.plan(inventory)
+    assert f"! create pool test guests 200, allow_move yes; guest 200 {LOSSES}" in shared.plan(inventory)
     assert shared.site(inventory) == ["create pool test: vms +200"]
 
 
@@ -196,7 +196,7 @@ def test_existing_guest_moves_from_the_list_to_its_own_pool(shared, listed):
     inventory = prod(pve_access_pools=pools, pve_guest_vms=[*vms(120), *vms(130, pool="test")])
     assert f"pool prod → test (interrupts) the guest leaves the pool prod, and {LOSSES}" in shared.plan(inventory)
     assert [one["change"] for one in shared.lines] == ["update vm 130: pool", "create pool test"]
-    assert shared.site(inventory) == ["create pool test", "update vm 130: pool prod -> test"]
+    assert shared.site(inventory) == ["create pool test", "update vm 130 (g130): pool prod → test"]
     assert shared.site(inventory) == []
 
 

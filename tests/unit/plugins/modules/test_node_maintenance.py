@@ -106,10 +106,10 @@ def test_everything_is_refused_before_the_first_guest_moves(api: StandIn, monkey
     result = run(api)
     assert api.writes == []
     assert sorted(result["problems"]) == [
-        "guests[111]: hostpci0 of VM 111 gpu only exists on pve1. Remove it first",
-        "guests[111]: ide2 has the local image local:iso/a.iso. Eject it, or put it on a shared storage",
-        "guests[120]: container 120 dns is running, and containers cannot be migrated live. Allow it to be"
-        " restarted on its new node",
+        "guests[111]: hostpci0 of VM 111 gpu only exists on pve1. Remove it first."
+        " ide2 has the local image local:iso/a.iso. Eject it, or put it on a shared storage",
+        "guests[120]: container 120 dns is running, and containers cannot be migrated live. Allow its interruption with"
+        " the option guests, or pve_upgrade_guests in the inventory",
         "without pve1, the cluster has 1 votes, and needs 2 for quorum. Bring the other nodes back. If there are only two,"
         " set quorum: false (pve_upgrade_quorum)",
     ]

@@ -194,7 +194,7 @@ def test_command_of_the_message_ends_the_state(team, ana, ben, has_old_record, i
     assert set(message.removesuffix(". Nothing was changed.").splitlines()) <= {one["change"] for one in team.lines}
     variable, commits = re.search(r"ansible-playbook \S+ -e (\w+)=(\w+)", message).groups()
     team.held_back(inventory(ben, 120, **{variable: "0123456789"}))
-    withdrawn = [] if has_old_record else ["update user u141@pve: enable true -> false"]
+    withdrawn = [] if has_old_record else ["update user u141@pve: enable yes → no"]
     assert team.site(inventory(ben, 120, **{variable: commits})) == [*withdrawn, "update pool prod: vms -141"]
     page = team.plan(inventory(ben, 120))
     assert (BEHIND in page, OFFER in page, team.lines) == (False, True, [])

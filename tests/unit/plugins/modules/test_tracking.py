@@ -114,7 +114,7 @@ def test_dropped_item_of_a_list_without_a_module_is_named(site, tmp_path, monkey
     monkeypatch.setattr(existing, "Machine", lambda: Machine(tmp_path))
     site.run(**{variable: [item]})
     site.run()
-    assert f"to stop tracking it, set pve_untracked: [{label}]" in str(
+    assert f"to stop tracking it, add to pve_untracked: [{label}]" in str(
         notes(run_with(), {"pve1": site.plan()})
     ).replace('"', "").replace("'", "")
     site.run(**{variable: [{**item, "state": "absent"}]})

@@ -136,7 +136,7 @@ def test_file_that_is_no_plan_is_refused(tmp_path, text):
 
 def test_artifact_of_a_workflow_is_the_approved_plan():
     assert approval.refusal(run(proxmox_plan=json.loads(json.dumps([BOTH]))).own, [BOTH]) == []
-    assert "  create vm 200 (erp)" in approval.refusal(run(proxmox_plan=[]).own, [NEW])
+    assert "  create vm 200 (erp)       memory 2, running yes" in approval.refusal(run(proxmox_plan=[]).own, [NEW])
 
 
 def test_approval_for_one_node_does_not_cover_another():
@@ -159,7 +159,7 @@ def test_unapproved_change_fails_the_comparison(approved, refused):
     variables |= {name: ["pve1"] for name in ("ansible_play_hosts", "ansible_play_hosts_all")}
     variables |= {"ansible_run_tags": ["all"], "groups": {"pve": ["pve1"]}}
     problems = tasks.task(run(**variables), "compare.plan").problems
-    assert ("  create vm 200 (erp)" in problems) is refused
+    assert ("  create vm 200 (erp)       memory 2, running yes" in problems) is refused
 
 
 def test_step_does_not_run_past_an_approval():

@@ -174,14 +174,14 @@ RULES = [{"type": "in", "action": "ACCEPT", "dport": str(port)} for port in rang
         (
             RULES,
             [*RULES[:9], {**RULES[9], "action": "DROP"}, *RULES[10:]],
-            ["- action ACCEPT, dport 8009, type in", "+ action DROP, dport 8009, type in"],
+            ["- in ACCEPT, dport 8009", "+ in DROP, dport 8009"],
         ),
         (
             RULES,
             [*RULES[1:], RULES[0]],
-            ["- action ACCEPT, dport 8000, type in", "+ action ACCEPT, dport 8000, type in"],
+            ["- in ACCEPT, dport 8000", "+ in ACCEPT, dport 8000"],
         ),
-        (None, RULES[:1], ["+ action ACCEPT, dport 8000, type in"]),
+        (None, RULES[:1], ["+ in ACCEPT, dport 8000"]),
         (list(range(100, 130)), list(range(101, 131)), ["- 100", "+ 130"]),
         ("one\ntwo\nthree", "one\n2\nthree", ["- two", "+ 2"]),
     ],

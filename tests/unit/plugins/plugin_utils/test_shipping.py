@@ -27,9 +27,9 @@ def plan_code(*names):
 @pytest.mark.parametrize(
     ("names", "most_lines", "foreign"),
     [
-        (NODE, 22_000, ("resources.guests", "resources.access", "resources.sdn", "resources.pbs", "resources.ha")),
+        (NODE, 23_000, ("resources.guests", "resources.access", "resources.sdn", "resources.pbs", "resources.ha")),
         (SERVER, 14_000, ("resources.guests.vm", "resources.sdn", "resources.firewall", "ceph.mon", "cluster.join")),
-        ("guest_system", 11_000, ("resources.guests", "resources.pbs", "ceph", "cluster")),
+        ("guest_system", 11_500, ("resources.guests", "resources.pbs", "ceph", "cluster")),
     ],
     ids=["node", "server", "guest"],
 )

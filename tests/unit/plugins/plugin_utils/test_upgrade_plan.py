@@ -15,7 +15,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, tasks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, tasks, updates
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.updates import request
 from awx_job import ROOT, WORKFLOW, handed_over, launch
@@ -240,3 +240,40 @@ def test_workflow_installs_what_its_approver_saw(tmp_path):
         {"pve_upgrade_plan_approved": variables["pve_upgrade_plan_file"]},
     ):
         assert calls("upgrade.look", "pve2", {"pve2": {}}, **given)[0]["versions"] == found["versions"]
+
+
+def previewed(forecasts, **extra):
+    found = {**preview({KERNEL: "6.8.12-9"}, {KERNEL: None}), "running_kernel": "6.8.12-8-pve"}
+    found["reboot_required"] = [f"{KERNEL} 6.8.12-9"]
+    hosts = {
+        name: {"__pve_upgrade_found": found, "__pve_upgrade_drain_forecast": one} for name, one in forecasts.items()
+    }
+    current = run("pve1", hosts, check_mode=True, **extra)
+    assert len(tasks.task(current, "upgrade.drain_forecast").calls) == 1
+    (message,) = updates.messages(current.own)
+    return " ".join(" ".join(message["lines"]).split()), tasks.task(current, "upgrade_plan.verdict").problems
+
+
+def test_preview_has_the_reason_of_a_reboot_and_what_happens_to_guests():
+    moves = [
+        {"vmid": 110, "name": "web", "action": "migrate", "to": "pve2"},
+        {"vmid": 120, "name": "dns", "action": "stop"},
+    ]
+    text, problems = previewed({"pve1": {"kept": [], "interrupted": [120], "changes": moves}})
+    assert "pve1: migrate guest 110 web to pve2 until the node is upgraded ! stop guest 120 dns" in text
+    assert f"! reboot: {KERNEL} 6.8.12-9 will be installed, kernel 6.8.12-8-pve is running (interrupts)" in text
+    assert problems == []
+    text, problems = previewed({"pve1": {"kept": [130], "interrupted": [], "changes": []}})
+    assert "Do that yourself, because guests 130 keep running" in text and "!" not in text
+
+
+def test_preview_names_the_guests_in_the_way_on_all_nodes():
+    forecasts = {}
+    for number in (1, 2, 3):
+        problem = f"guests[10{number}]: container 10{number} is running. Allow its interruption with pve_upgrade_guests"
+        forecasts[f"pve{number}"] = {"msg": problem, "problems": [problem]}
+    forecasts["pve3"]["problems"].append("guests[200]: VM 200 is locked (backup)")
+    text, problems = previewed(forecasts, pve_upgrade_guests={"*": "migrate"})
+    assert [f"x container 10{number} is running" in text for number in (1, 2, 3)] == [True] * 3
+    assert 'pve_upgrade_guests: {"101": "interrupt", "102": "interrupt", "103": "interrupt", "*": "migrate"}' in text
+    assert problems == ["upgrade.yml would fail: 4 problems, marked with x."]

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....core.effects import DESTROYS, INTERRUPTS, MOVES_DATA
+from ....core.values import describe_memory
 from ....guests.guest import CONTAINER, VM
 from ....guests.options import GuestOptions
 from ..reading.settings import GuestState
@@ -60,7 +61,7 @@ def _disconnects_device(plan: GuestPlan) -> bool:
 
 
 def summarize_new_guest(guest: GuestOptions) -> str:
-    """Return its node, size, volumes and addresses, for whoever approves the plan."""
+    """Return its node, size, volumes, networks and addresses, for whoever approves the plan."""
     facts = ["node chosen by the run"]
     if guest.node:
         facts = [f"on {guest.node}"]
@@ -69,13 +70,29 @@ def summarize_new_guest(guest: GuestOptions) -> str:
     if guest.cores:
         facts.append(f"cores {guest.cores}")
     if guest.memory:
-        facts.append(f"memory {guest.memory} MiB")
+        facts.append(f"memory {describe_memory(guest.memory)}")
     for slot, disk in guest.disks.items():
         if disk.storage and disk.holds_data and not disk.is_firmware_state:
             facts.append(f"{slot} {disk.size or 'as large as its source'} on {disk.storage}")
+    for nic in guest.nics.values():
+        if nic.bridge:
+            facts.append(f"{nic.slot} on {nic.bridge}" + (f" VLAN {nic.tag}" if nic.tag else ""))
     addresses: list[str] = []
     for nic in (*guest.nics.values(), *guest.ipconfig.values()):
         addresses += filter(None, (nic.ip, nic.ip6))
     if addresses:
         facts.append(f"address {' '.join(addresses)}")
+    if guest.running:
+        facts.append("started")
+    return ", ".join(facts)
+
+
+def summarize_removal(plan: GuestPlan) -> str:
+    """Return where a guest is, and the volumes that go with it."""
+    facts = []
+    if plan.existing:
+        facts.append(f"{'running' if plan.existing.running else 'stopped'} on {plan.existing.node}")
+    for slot, disk in plan.before.disks.items():
+        if disk.storage and disk.holds_data and not disk.is_firmware_state:
+            facts.append(" ".join(filter(None, ("loses", slot, disk.size, f"on {disk.storage}"))))
     return ", ".join(facts)

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 from dataclasses import replace
 from typing import Any
 
@@ -141,7 +142,7 @@ def test_the_port_that_the_run_came_by(monkeypatch: Any) -> None:
 
 def test_the_port_that_sudo_does_not_tell(monkeypatch: Any, tmp_path: Any) -> None:
     monkeypatch.delenv("SSH_CONNECTION", raising=False)
-    monkeypatch.setattr(lockout.os, "getppid", lambda: 30)
+    monkeypatch.setattr(os, "getppid", lambda: 30)
     above = {
         30: (20, ""),
         20: (10, "SUDO_USER=admin\0"),
