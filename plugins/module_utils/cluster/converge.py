@@ -138,7 +138,8 @@ def _result(
     }
     if step is Action.NONE:
         return Declared(result)
-    return Declared(result, Change(step.value, f"cluster {wanted.name}"))
+    links = [f"corosync link {number} on {link.address}" for number, link in sorted(wanted.links.items())]
+    return Declared(result, Change(step.value, f"cluster {wanted.name}", summary=", ".join(links)))
 
 
 def _view(local: Membership, nodes: list[str]) -> dict[str, Any]:

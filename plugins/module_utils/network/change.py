@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import fcntl
 import functools
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -145,7 +145,7 @@ class NetworkChange:
         files |= self._replacements(additions.links)
         other_files = files | self._replacements(additions.hooks)
         removals = self._removals(before, plan)
-        parts = []
+        parts: list[Part] = []
         if changed:
             parts = self._list_parts(Description(before, plan, known, self._list_users(), moved), other_files)
         result = {
@@ -163,10 +163,7 @@ class NetworkChange:
             additions.prepare(self.node.machine)
             result["transaction"] = self._start(plan, before, config, moved, files, known)
         installs = [Change("install", name) for name in missing]
-        whole = wording.whole(
-            result, "the network", [effect for one in (*parts, *removals, *cuts) for effect in one.effects]
-        )
-        changes = [replace(whole, parts=tuple(parts) if parts or removals else None)] if changed or not held else []
+        changes = [_declare(result, parts, [*removals, *cuts])] if changed or not held else []
         postponed = [Change("postpone", f"the addresses of {name} until SDN has created {held[name]}") for name in held]
         return Declared(result, *installs, *changes, *removals, *cuts, *postponed)
 
@@ -319,6 +316,13 @@ class NetworkChange:
         }
         require_reader()
         return {"id": self.transaction.start(plan.text, before, change, self.timeout), "timeout": self.timeout}
+
+
+def _declare(result: Mapping[str, Any], parts: Sequence[Part], others: Sequence[Change]) -> Change:
+    """C(others): the removals and disconnections, which have lines of their own."""
+    interrupts = bool(others) or any(part.effects for part in parts)
+    whole = wording.whole(result, "the network", [INTERRUPTS] if interrupts else [])
+    return replace(whole, parts=tuple(parts)) if parts or others else whole
 
 
 def _against_taken_vlans(

@@ -78,7 +78,7 @@ class Description:
         return Part(name, text, gone, come, effects, self._describe_load(name), lines)
 
     def _introduce(self, item: Item) -> Iterator[str]:
-        kind = _KINDS.get(item["type"], item["type"])
+        kind = str(_KINDS.get(item["type"], item["type"]))
         if item["type"] == "vlan":
             kind += f" {terms.vlan_id(item)}"
         lower = _list_lower(item)

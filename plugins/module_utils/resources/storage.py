@@ -229,7 +229,7 @@ class Storage(Resource):
         "export": "export {}",
         "path": "path {}",
         "datastore": "datastore {}",
-        "content": "for {}",
+        "content": "content {}",
         "nodes": ("on {}", "on all nodes"),
         "prune_backups": "retention {}",
     }

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import difflib
+import itertools
 import re
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
@@ -50,15 +51,15 @@ def _split(one: Line) -> Iterator[Line]:
 
 
 def _merge_hosts(lines: Sequence[Line]) -> list[tuple[list[str], Line]]:
-    """Return each line once, with its hosts. The parts of a step that have the same hosts follow each other."""
+    """Return each line once, with its hosts. The parts of a change are sorted by their hosts, the common ones first."""
     rows: dict[tuple[str, str], tuple[list[str], Line]] = {}
     for one in lines:
         words = repr([one["change"], one["name"], one["effects"], *_details(one)])
         rows.setdefault((one["step"], words), ([], one))[0].append(one["host"])
-    groups: dict[object, list[tuple[list[str], Line]]] = {}
-    for key, (hosts, one) in rows.items():
-        groups.setdefault((one["id"], *hosts) if one["action"] == _PART else key, []).append((hosts, one))
-    return [row for group in groups.values() for row in group]
+    merged: list[tuple[list[str], Line]] = []
+    for is_part, group in itertools.groupby(rows.values(), lambda row: row[1]["action"] == _PART):
+        merged += sorted(group, key=lambda row: (-len(row[0]), row[0])) if is_part else group
+    return merged
 
 
 def for_approval(lines: Sequence[Line], verdict: str) -> list[str]:
@@ -151,19 +152,23 @@ def _of_task(one: Line) -> Iterator[str]:
 def _differences(one: Line, old: Mapping[str, object], new: Mapping[str, object]) -> Iterator[str]:
     whole = _mark(one) == "!"
     for difference in list_differences(old, new, one["subject"]):
-        is_file = difference.path.startswith("/") or " " in difference.path
-        if is_file and difference.lists:
-            sides = zip("-+", difference.lists, strict=True)
-            texts = [f"{sign} {text}" for sign, side in sides for text in side if text]
-            # a new file would fill the page
-            if whole or difference.old is not None:
-                yield from texts if whole else _first(texts, _MOST_LINES)
+        if difference.lists and (difference.path.startswith("/") or " " in difference.path):
+            yield from _of_file(*difference.lists, is_new=difference.old is None, whole=whole)
         elif (items := _items(difference)) and (texts := _changed(*items)):
             # "firewall rules" need no heading "rules"
             yield from [] if describe_subject(one["subject"]).endswith(difference.path) else [f"{difference.path}:"]
             yield from texts if whole else _first(texts, _MOST_ITEMS)
         else:
             yield str(difference)
+
+
+def _of_file(gone: Sequence[object], come: Sequence[object], *, is_new: bool, whole: bool) -> list[str]:
+    if is_new and not whole:
+        # all its lines would fill the page
+        settings = [str(text) for text in come if text and not str(text).startswith("#")]
+        return [f"new file: {'; '.join(_first(settings, _MOST_LINES))}"] if settings else []
+    texts = [f"{sign} {text}" for sign, side in (("-", gone), ("+", come)) for text in side if text]
+    return texts if whole else _first(texts, _MOST_LINES)
 
 
 def _first(texts: Sequence[str], most: int) -> list[str]:

@@ -45,7 +45,7 @@ def _list_problems(host: Host) -> list[str]:
     """Return why the upgrade of a host would be refused, with one sentence for each guest."""
     forecast = host.answer("upgrade.drain_forecast")
     problems = list(map(str, upgrade.refuse_reboot(host)))
-    if "kept" not in forecast and forecast.get("msg"):
+    if not ("kept" in forecast or forecast.get("skipped")) and forecast.get("msg"):
         problems += forecast.get("problems") or [forecast["msg"]]
     return problems
 

@@ -168,6 +168,13 @@ def test_plan_and_run_have_the_same_words(change, words):
     assert re.sub("^update |:", "", describe_change(change)) == words
 
 
+def test_new_file_shows_its_first_settings():
+    change = Change(
+        "change", "/etc/a.sources", new={"/etc/a.sources": ["# Managed", "Types: deb", "", "Suites: trixie"]}
+    )
+    assert shown([line(STEPS["host.repositories"], "pve1", change)]).endswith("new file: Types: deb; Suites: trixie")
+
+
 def test_run_names_the_node_that_it_has_chosen(tmp_path, monkeypatch):
     api = StandIn(tmp_path, monkeypatch, "9.2")
     (definition,) = (one for one in RESOURCES if one.module == "vm")
