@@ -12,6 +12,7 @@ import yaml
 
 from . import driver, faults, stories, wiring
 from .clock import real
+from .coverage import Coverage
 from .events import EVENTS
 from .expected import DIFFERENCES, VIOLATIONS
 from .invariants.table import describe_changes
@@ -51,14 +52,21 @@ def _summarize(counts, seconds):
 def search(options):
     counts, seen, records = collections.Counter(), set(), []
     began, seconds = real(), 0.0
-    for seed in range(options.seed, options.seed + (options.stories or 10**9)):
+    coverage = Coverage() if options.coverage or options.lines else None
+    seeds = options.seeds or range(options.seed, options.seed + (options.stories or 10**9))
+    for seed in seeds:
         start = time.process_time()
+        if coverage:
+            coverage.begin(seed)
         try:
             story = stories.draw_for_rack(seed) if options.for_rack else stories.draw(seed, options.length)
         except Exception:
             print(f"\nSeed {seed} breaks the simulation or the stand-in.\n{traceback.format_exc(-5)}")
             seen.add(seed)
             continue
+        finally:
+            if coverage:
+                coverage.end()
         seconds += time.process_time() - start
         counts += story.counts
         if options.record:
@@ -78,7 +86,11 @@ def search(options):
                 print(f"Seed {seed} also breaks {violation[1]}: {violation[2]}", flush=True)
         if real() - began > 60 * options.minutes:
             break
-    print(f"\nSeeds {options.seed} to {seed}")
+    if options.coverage:
+        coverage.report()
+    if options.lines:
+        coverage.save(options.lines)
+    print(f"\nSeeds {seeds[0]} to {seed}")
     _summarize(counts, seconds)
     if options.record:
         options.record.write_text(json.dumps(records))
