@@ -31,7 +31,9 @@ def parse():
     )
     parser.add_argument("--failures", type=Path, metavar="DIRECTORY", help="save the stories that fail")
     parser.add_argument("--coverage", action="store_true", help="report the writes and refusals that never ran")
-    parser.add_argument("--lines", type=Path, metavar="FILE", help="write the lines that ran, by seed and file, as JSON")
+    parser.add_argument(
+        "--lines", type=Path, metavar="FILE", help="write the lines that ran, by seed and file, as JSON"
+    )
     parser.add_argument("--seeds", type=int, nargs="+", metavar="SEED", help="draw these stories, and no others")
     parser.add_argument("--scratch", type=Path, help=argparse.SUPPRESS)
     return parser.parse_args()

@@ -6,7 +6,7 @@ import re
 
 from pvestandin import configs
 
-from .inventory import LISTINGS, list_items, split_words
+from .inventory import apply_edit, list_items, split_words
 
 RUNS = 3
 # The playbooks that have to be repeated after they have failed
@@ -14,10 +14,12 @@ _RESUMED = ("upgrade", "restore")
 
 
 def correct_inventory(story):
-    """Go back to what has last worked. If that fails too, delete the items that the errors name."""
+    """Do what the error says, or go back to what has last worked. If that fails too, delete the items that the errors name."""
     checkout = story.checkout
-    if checkout.variables == checkout.applied:
-        _delete_named_items(story)
+    if checkout.variables == checkout.applied and story.last_run:
+        text = " ".join(" ".join(_list_errors(story.last_run.outcome)).split())
+        if not (_mend_cluster(story, text) or _mend_inventory(story, text)):
+            _delete_named_items(story)
     checkout.variables = copy.deepcopy(checkout.applied)
     checkout.save(commit=True)
 
@@ -34,44 +36,82 @@ def _delete_named_items(story):
         key for _variable, key, _item in list_items(variables) if split_words(key[1]) - {"vm", "ct", "0", "1"} & words
     ]
     names = {word for key in named for word in split_words(key[1])} & words - {"vm", "ct", "0", "1"}
+    deleted = []
     while doomed := [one for one in list_items(variables) if split_words(one[2]) & names]:
-        for variable, (_word, name), item in doomed:
+        for variable, (word, name), item in doomed:
             variables[variable] = [one for one in variables[variable] if one is not item]
-            names |= {name} if LISTINGS[variable].word in ("ha", "user", "group", "role") else set()
+            deleted.append(f"{word} {name}")
+            names |= {name} if word in ("ha", "user", "group", "role") else set()
     for variable in ("pve_guest_remove", "pve_guest_rebuild"):
         if variable in variables:
             variables[variable] = [one for one in variables[variable] if not split_words(one) & names]
+    if deleted:
+        story.retreats.append((deleted, " ".join(story.last_run.outcome.errors)))
 
 
 def list_doubtful_guests(text):
     return sorted(set(re.findall(r"(\d+) \S+ stays down(?:(?!stays down).)*list it in pve_recover_guests", text)))
 
 
-def _follow_errors(story, text):
-    """Do what needs no playbook. Return the extra variables that the text suggests."""
-    locked = re.findall(r"(\d+) \S+ is not back: [^;]* is locked", text)
-    for vmid in [*locked, *re.findall(r"(?:qm|pct) unlock (\d+)", text)]:
+def _mend_cluster(story, text):
+    """Run the commands that the text names. Return whether there were any."""
+    locked = re.findall(r"(\d+) \S+ is not back: [^;]* is locked", text) + re.findall(r"(?:qm|pct) unlock (\d+)", text)
+    for vmid in dict.fromkeys(locked):
         guest = story.state.guests.get(vmid)
-        if guest and "lock" in guest.config:
+        if guest and "lock" in guest.config and story.world.has_quorum(guest.node):
             with story.world.on(guest.node):
                 configs.remove_lock(guest.kind, guest.node, vmid, guest.config["lock"])
-    for sid in re.findall(r"ha-manager set (\S+) --state disabled", text):
+    failed = re.findall(r"ha-manager set (\S+) --state disabled", text)
+    for sid in failed:
         story.call("PUT", f"/cluster/ha/resources/{sid}", state="disabled")
+    runs = [run for run in story.runs if run.playbook == "restore"]
+    missing = re.findall(r"(\d+) \S+ is missing, but has a", text)
+    missing = [vmid for vmid in missing if not (runs and vmid in runs[-1].restored and runs[-1].outcome.code)]
+    if missing:
+        story.run("restore", pve_restore_guests=sorted(set(map(int, missing))), pve_restore_replace=[])
+    return bool(locked or failed or missing)
+
+
+def _list_advised_edits(story, text):
+    for variable, consent in re.findall(r"set (pve_guest_\w+): \['([^']+)'\]", text):
+        if f"{consent} is missing, but has a" not in text:
+            yield {"variable": variable, "value": sorted({*story.checkout.variables.get(variable, ()), consent})}
+    for job in re.findall(r"replication_job\[([\d-]+)\]: the job may delete", text):
+        yield {"variable": "pve_datacenter_replication_jobs", "set": {"id": job, "disable": True}}
+    declared = [str(item["vmid"]) for item in story.checkout.variables.get("pve_guests", ())]
+    for vmid, sentences in re.findall(r"\[(?:app)?(\d+)\]((?:(?!\w\[).)*)", text):
+        settings = {
+            name: word == "true" for name, word in re.findall(r"[Ss]et (running|rename): (true|false)", sentences)
+        }
+        if "Correct the VMID or the name" in sentences and vmid in story.state.guests:
+            settings["name"] = story.state.guests[vmid].name
+        if settings and vmid in declared:
+            yield {"variable": "pve_guests", "set": {"vmid": int(vmid), **settings}}
+        if "Delete the old lines for" in sentences and vmid in declared:
+            yield {"variable": "pve_guests", "delete": {"vmid": int(vmid)}}
+
+
+def _mend_inventory(story, text):
+    """Make the edits that the text names. Return whether they have changed anything."""
+    before = copy.deepcopy(story.checkout.variables)
+    for edit in list(_list_advised_edits(story, text)):
+        apply_edit(story.checkout.variables, edit)
+    if story.checkout.variables == before:
+        return False
+    if before == story.checkout.applied:
+        story.checkout.applied = copy.deepcopy(story.checkout.variables)
+    story.checkout.save(commit=True)
+    return True
+
+
+def _suggest_variables(text):
+    """Return the extra variables that the text suggests."""
     if commits := re.findall(r"pve_superseded_commits=([\w,]+)", text):
         return {"pve_superseded_commits": commits[0]}
     if doubtful := list_doubtful_guests(text):
         return {"pve_recover_guests": doubtful}
     hopeless = re.findall(r"(\d+) \S+ stays down on \w+\. Cannot be saved", text)
     return {"pve_recover_exclude": sorted(set(hopeless))} if hopeless and "pve_recover_exclude" in text else {}
-
-
-def _consent_to_removals(story, text):
-    """Return whether the text has asked for a consent, which the inventory now has."""
-    asked = re.findall(r"To remove it, set pve_guest_remove: \['([^']+)'\]", text)
-    for variables in (story.checkout.variables, story.checkout.applied) if asked else ():
-        variables["pve_guest_remove"] = sorted({*variables.get("pve_guest_remove", ()), *asked})
-        story.checkout.save(commit=True)
-    return bool(asked)
 
 
 def _settle_doubts(story, text):
@@ -102,8 +142,8 @@ def _insist(story, playbook, limit=None, **extra):
                 listed |= waiting
                 continue
             return []
-        suggested = _follow_errors(story, text)
-        is_advised = suggested or re.search("unlock|is locked", text) or _consent_to_removals(story, text)
+        suggested = _suggest_variables(text)
+        is_advised = _mend_cluster(story, text) or suggested or _mend_inventory(story, text)
         is_advised = _settle_doubts(story, " ".join(" ".join(_list_errors(outcome)).split())) or is_advised
         if "Errors in the inventory" in text or (playbook in ("site", "recover") and not is_advised):
             correct_inventory(story)
@@ -116,6 +156,7 @@ def _insist(story, playbook, limit=None, **extra):
 def follow(story):
     """End all faults, and finish what is unfinished, as the manual says. Then site.yml has to succeed."""
     world, failures = story.world, []
+    story.retreats.clear()
     world.away.clear()
     world.filler.clear()
     for name in world.named("off", "cut"):

@@ -1,11 +1,14 @@
 """The data on the disks. A running guest writes a stamp to each of its volumes, and each write remembers the one before it."""
 
+import calendar
 import contextlib
 import json
 import re
+import time
 from dataclasses import dataclass
 
 from pvestandin import pvefiles
+from pvestandin.storage import records
 
 from .clock import CLOCK
 
@@ -43,6 +46,16 @@ class Volume:
         return self.place == "_shared"
 
 
+@dataclass(frozen=True)
+class Backup:
+    """C(name): that of its guest. C(stamps): by slot."""
+
+    vmid: str
+    name: str
+    time: int
+    stamps: dict
+
+
 class Data:
     """C(writes): by stamp. C(given_up): stamps that nobody has to keep.
 
@@ -66,24 +79,42 @@ class Data:
         return volumes
 
     def list_backups(self):
-        """Return the stamps in each backup by slot, by the name of its file."""
+        """Return them by the names of their files."""
         found = {}
         for file in sorted(self.world.base.glob("backup/dump/vzdump-*")):
             if file.suffix not in (".notes", ".protected"):
                 with file.open("rb") as stream:
-                    found[file.name] = json.loads(stream.readline()).get("stamps", {})
+                    head = json.loads(stream.readline())
+                vmid, moment = re.search(r"-(\d+)-([\d_-]+)", file.name).groups()
+                name = re.search(r"(?m)^(?:host)?name: (.*)", head["config"])
+                made = calendar.timegm(time.strptime(moment, "%Y_%m_%d-%H_%M_%S"))
+                found[file.name] = Backup(vmid, name[1] if name else "", made, head.get("stamps", {}))
         return found
 
     def write(self, guests):
-        """Each guest that runs where its configuration is writes to its volumes. So does the installation of any guest."""
+        """Each guest that runs where its configuration is writes to its own volumes. So does any installation."""
         files = {(file.parts[-3], record["volid"]): (file, record) for file, record in self._read("*/*")}
         for guest in guests:
             for slot, volid in guest.volumes.items():
+                if f"-{guest.vmid}-" not in records.name_of(volid):
+                    continue
                 file, record = files.get((guest.node, volid)) or files.get(("_shared", volid)) or (None, None)
                 if file and (guest.node in guest.runs_on or not record["stamp"]):
                     stamp = f"{guest.vmid}/{slot}/{len(self.writes)}"
                     self.writes[stamp] = Write(guest.vmid, slot, CLOCK.now, record["stamp"], record["size"])
                     file.write_text(json.dumps({**record, "stamp": stamp}))
+
+    def write_stray(self, vmid, volid):
+        """Put data into a volume of the present node that no guest has."""
+        stamp = f"{vmid}/stray/{len(self.writes)}"
+        self.writes[stamp] = Write(vmid, "stray", CLOCK.now, "", 0)
+        records.set_stamp(volid, stamp)
+
+    def find_earlier(self, stamp, moment):
+        """Return what a volume with this stamp had at a time."""
+        while stamp and self.writes[stamp].time > moment:
+            stamp = self.writes[stamp].parent
+        return stamp
 
     def trace(self, stamps):
         """Return all writes that copies with these stamps contain."""

@@ -1,11 +1,7 @@
 """Draws edits of the inventory. Some are mistakes, because nothing here knows the rules of the collection."""
 
-import time
-
-from .clock import CLOCK
 from .collection import load
 from .inventory import LISTINGS, SECRET, SECRETS, is_absent, list_items, split_words
-from .world import IMAGE, SNIPPET, TEMPLATE
 
 _KINDS = load("module_utils.core.kinds")
 _RESOURCES = {resource.module: resource for resource in load("module_utils.resources.all").RESOURCES}
@@ -30,19 +26,17 @@ def list_fields(variable, item):
 
 
 class Author:
-    """Each method that C(draw) chooses returns edits, or raises C(Impossible)."""
+    """Each method that C(list_choices) or a situation names returns edits, or raises C(Impossible)."""
 
     def __init__(self, story, variables):
         self.story, self.random, self.pick, self.variables = story, story.random, story.pick, variables
 
-    def draw(self, focus):
-        choices = [self.add_guest] * 2 + [self.change_guest] * 4 + [self.remove_guest, self.rebuild_guest]
-        choices += [self.add_ha, self.add_replication] * 2 + [self.add_placement, self.add_backup_job, self.add_pool]
+    def list_choices(self):
+        choices = [self.add_ha, self.add_replication] * 2 + [self.add_placement, self.add_backup_job, self.add_pool]
         access = [self.add_user, self.add_group, self.add_acl, self.add_token, self.add_role, self.add_ipset]
         access += [self.add_rule, self.edit_rule, self.edit_acl, self.edit_role, self.edit_groups, self.edit_secret]
-        choices += [*access, self.add_alias, self.add_storage] * (3 if focus == "access" else 1)
-        choices += [self.change_option, self.remove_item] * 3 + [self.change_state]
-        return self.random.choice(choices)()
+        choices += [*access, self.add_alias, self.add_storage] * (3 if self.story.focus == "access" else 1)
+        return choices + [self.change_option, self.remove_item] * 3 + [self.change_state]
 
     def chance(self, share):
         return self.random.random() < share
@@ -65,132 +59,76 @@ class Author:
         return own if own and self.chance(0.5) else self.random.choice(self.story.storages)
 
     def guest(self):
-        return self.pick([item for item in self.declared("pve_guests") if not item.get("template")])
+        return self.pick_item([item for item in self.declared("pve_guests") if not item.get("template")])
 
-    def volume(self, guest):
-        given = {"storage": self.storage(guest), "size": self.random.choice(["2G", "8G"])}
-        given |= {"backup": False} if self.chance(0.15) else {}
-        return {"disks": {"scsi1": given}} if guest["kind"] == "vm" else {"mounts": {"mp0": {"mp": "/srv", **given}}}
+    def pick_item(self, items):
+        """Prefer the guest that the story is about."""
+        by_vmid = {str(item["vmid"]): item for item in items}
+        return by_vmid[self.story.pick_guest(list(by_vmid))]
 
-    def firmware(self, guest):
-        return {"bios": "ovmf", "efidisk": {"storage": self.storage(guest)}}
-
-    # -- guests
-
-    def add_guest(self):
-        taken = {*self.story.state.guests, *(str(item["vmid"]) for item in self.variables.get("pve_guests", ()))}
-        vmid = self.pick([number for number in range(101, 109) if str(number) not in taken][:1])
-        kind = self.random.choice(self.story.kinds)
-        item = {"vmid": vmid, "name": f"app{vmid}", "kind": kind, "image": IMAGE if kind == "vm" else TEMPLATE}
-        item |= {"storage": self.storage(), "disk": self.random.choice(["2G", "8G"])}
-        templates = [one for one in self.declared("pve_guests") if one.get("template") and one["kind"] == kind]
-        if templates and self.chance(0.5):
-            item = {"vmid": vmid, "name": item["name"], "kind": kind, "clone": templates[0]["vmid"]}
-        elif self.chance(0.05):
-            return [_set("pve_guests", **item, template=True, node=self.node())]
-        options = [
-            (0.7, {"node": self.random.choice([self.node(), self.story.world.members[-1]])}),
-            (0.2, {"bridge": "vmbr1"}),
-            (0.1, {"vlan": 30}),
-            (0.4, self.volume(item)),
-            (0.3, {"running": self.chance(0.5)}),
-            (0.3 * (kind == "vm"), self.firmware(item)),
-            (0.1 * (kind == "vm"), {"cicustom": f"user={SNIPPET}"}),
-            (0.2, {"cipassword" if kind == "vm" else "password": SECRET}),
-        ]
-        for share, option in options:
-            item |= option if self.chance(share) else {}
-        edits = [_set("pve_guests", **item)]
-        if item.get("storage") == "tank" and self.chance(0.5):
-            edits += self.add_replication(item)
-        return edits + (self.add_ha(item) if self.chance(0.2) else [])
-
-    def change_guest(self):
-        guest = self.guest()
-        changes = [
-            {"node": self.node()},
-            {"running": self.chance(0.5)},
-            {"memory": self.random.choice([512, 1024, 4096])},
-        ]
-        changes += [
-            {"storage": self.storage()},
-            {"disk": self.random.choice(["4G", "10G"])},
-            self.volume(guest),
-        ]
-        changes += [{key: dict.fromkeys(guest[key])} for key in ("disks", "mounts") if key in guest]
-        changes += [self.firmware(guest)] * 2 if guest["kind"] == "vm" else []
-        return [_set("pve_guests", vmid=guest["vmid"], **self.random.choice(changes))]
-
-    def _consent(self, variable, guest):
-        named = self.random.choice([guest] * 6 + [{**guest, "name": "other"}, self.guest()])
-        return {"variable": variable, "value": [*self.variables.get(variable, ()), f"{named['vmid']} {named['name']}"]}
-
-    def remove_guest(self):
-        guest = self.pick(self.declared("pve_guests"))
-        edits = [_set("pve_guests", vmid=guest["vmid"], state="absent"), self._consent("pve_guest_remove", guest)]
-        return edits + self._delete_references(guest, str(guest["vmid"]))
-
-    def rebuild_guest(self):
-        guest, now = self.guest(), time.strftime("%F %T", time.gmtime(CLOCK.now))
-        return [_set("pve_guests", vmid=guest["vmid"], rebuild=now), self._consent("pve_guest_rebuild", guest)]
+    def sid(self, guest):
+        return f"{'vm' if guest['kind'] == 'vm' else 'ct'}:{guest['vmid']}"
 
     # -- what refers to guests
 
     def add_ha(self, guest=None):
         guest = guest or self.guest()
         state = {"state": self.random.choice(["started", "stopped"])} if self.chance(0.3) else {}
-        return [_set("pve_ha_guests", sid=f"{'vm' if guest['kind'] == 'vm' else 'ct'}:{guest['vmid']}", **state)]
+        return [set_item("pve_ha_guests", sid=self.sid(guest), **state)]
 
     def add_placement(self):
         sids, how = self.names("pve_ha_guests"), self.random.choice(["pin", "prefer", "prefer", "together", "apart"])
         self.pick(sids)
         nodes = {"nodes": self.some(self.story.world.members)} if how in ("pin", "prefer") else {}
-        return [_set("pve_ha_placement", name=f"{how}1", how=how, guests=self.some(sids), **nodes)]
+        return [set_item("pve_ha_placement", name=f"{how}1", how=how, guests=self.some(sids), **nodes)]
 
     def add_replication(self, guest=None):
         suitable = [item for item in self.declared("pve_guests") if item.get("storage") == "tank"]
-        guest = guest or (self.guest() if self.chance(0.3) else self.pick(suitable))
+        guest = guest or (self.guest() if self.chance(0.3) else self.pick_item(suitable))
         home = self.story.state.guests.get(str(guest["vmid"]))
         others = [name for name in self.story.world.members if name != (home.node if home else guest.get("node"))]
         target = self.node() if self.chance(0.1) else self.pick(others)
         name = f"{guest['vmid']}-{int(self.chance(0.2))}"
-        return [_set("pve_datacenter_replication_jobs", id=name, type="local", target=target)]
+        return [set_item("pve_datacenter_replication_jobs", id=name, type="local", target=target)]
 
     def add_backup_job(self):
         self.guest()
         guests = list(map(int, self.some(self.names("pve_guests"))))
         return [
-            _set(
+            set_item(
                 "pve_backup_jobs", id=self.pick(["nightly", "weekly"]), storage="backup", schedule="21:00", vmid=guests
             )
         ]
 
     def add_pool(self):
         guests = list(map(int, self.some(self.names("pve_guests"))))
-        return [_set("pve_access_pools", poolid=self.pick(["office", "lab"]), vms=guests)]
+        return [set_item("pve_access_pools", poolid=self.pick(["office", "lab"]), vms=guests)]
 
     # -- access, and the rest
 
     def add_group(self):
-        return [_set("pve_access_groups", groupid=self.pick(["operators", "admins", "guests"]))]
+        return [set_item("pve_access_groups", groupid=self.pick(["operators", "admins", "guests"]))]
 
     def add_user(self):
         group = self.add_group()
         groups = self.some({group[0]["set"]["groupid"], *self.names("pve_access_groups")})
         password = {"password": SECRET} if self.chance(0.6) else {}
-        return [*group, _set("pve_access_users", userid=self.pick(["one@pve", "two@pve"]), groups=groups, **password)]
+        return [
+            *group,
+            set_item("pve_access_users", userid=self.pick(["one@pve", "two@pve"]), groups=groups, **password),
+        ]
 
     def add_token(self):
-        return [_set("pve_access_tokens", tokenid=f"{self.pick(self.names('pve_access_users'))}!job")]
+        return [set_item("pve_access_tokens", tokenid=f"{self.pick(self.names('pve_access_users'))}!job")]
 
     def add_role(self):
-        return [_set("pve_access_roles", roleid="Operator", privs=self.some(_PRIVILEGES))]
+        return [set_item("pve_access_roles", roleid="Operator", privs=self.some(_PRIVILEGES))]
 
     def add_acl(self):
         owner = self.pick([*self.names("pve_access_users"), *self.names("pve_access_groups")])
         path = self.pick(["/", *(f"/vms/{vmid}" for vmid in self.names("pve_guests"))])
         return [
-            _set(
+            set_item(
                 "pve_access_acls",
                 path=path,
                 ugid=owner,
@@ -200,16 +138,16 @@ class Author:
 
     def add_ipset(self):
         members = [{"cidr": network} for network in self.some(_NETWORKS)]
-        return [_set("pve_firewall_ipsets", name=self.pick(["trusted", "partners"]), members=members)]
+        return [set_item("pve_firewall_ipsets", name=self.pick(["trusted", "partners"]), members=members)]
 
     def add_rule(self):
         rule = {"type": "in", "action": "ACCEPT", "proto": "tcp", "dport": self.pick(["80", "443", "9100"])}
-        return [_set("pve_firewall_rules", **rule, source=self.pick(_NETWORKS))]
+        return [set_item("pve_firewall_rules", **rule, source=self.pick(_NETWORKS))]
 
     def _edit_identifier(self, variable, **settings):
         item = self.pick(self.declared(variable))
         self.story.require(LISTINGS[variable].identify({**item, **settings}) not in self.names(variable))
-        return [{**_set(variable, **{**item, **settings}), "instead_of": _identity(variable, item)}]
+        return [{**set_item(variable, **{**item, **settings}), "instead_of": _identity(variable, item)}]
 
     def edit_rule(self):
         changes = [{"action": "DROP"}, {"action": "ACCEPT"}, {"source": self.pick(_NETWORKS)}, {"dport": "8443"}]
@@ -224,20 +162,22 @@ class Author:
 
     def edit_groups(self):
         userid, groups = self.pick(self.names("pve_access_users")), self.names("pve_access_groups")
-        return [_set("pve_access_users", userid=userid, groups=[group for group in groups if self.chance(0.5)])]
+        return [set_item("pve_access_users", userid=userid, groups=[group for group in groups if self.chance(0.5)])]
 
     def edit_secret(self):
         secret = self.pick(SECRETS)
-        users = [_set("pve_access_users", userid=name, password=secret) for name in self.names("pve_access_users")]
+        users = [set_item("pve_access_users", userid=name, password=secret) for name in self.names("pve_access_users")]
         vms = [item for item in self.declared("pve_guests") if item["kind"] == "vm" and not item.get("template")]
-        return [self.pick([*users, *users, *(_set("pve_guests", vmid=vm["vmid"], cipassword=secret) for vm in vms)])]
+        return [
+            self.pick([*users, *users, *(set_item("pve_guests", vmid=vm["vmid"], cipassword=secret) for vm in vms)])
+        ]
 
     def add_alias(self):
-        return [_set("pve_firewall_aliases", name="branch", cidr=self.pick(_NETWORKS))]
+        return [set_item("pve_firewall_aliases", name="branch", cidr=self.pick(_NETWORKS))]
 
     def add_storage(self):
         return [
-            _set(
+            set_item(
                 "pve_storage_definitions", storage="extra", type="dir", path="/srv/extra", content=["images", "rootdir"]
             )
         ]
@@ -251,7 +191,7 @@ class Author:
             value = min(field.limits[0] + self.random.randint(0, 3), field.limits[1])
         else:
             value = self.pick(_TEXTS)
-        return [_set(variable, **_identity(variable, item), **{field.option: value})]
+        return [set_item(variable, **_identity(variable, item), **{field.option: value})]
 
     def change_state(self):
         variable = self.pick([LISTINGS[variable].state for variable, _key, _item in list_items(self.variables)])
@@ -262,17 +202,32 @@ class Author:
         if variable == "pve_guests" or is_absent(item) or self.chance(0.25):
             return [{"variable": variable, "delete": _identity(variable, item)}]
         if variable == "pve_firewall_rules":
-            return [_set(variable, **item, state="absent")]
-        references = self._delete_references(item, name) if variable.startswith("pve_access") else []
-        return [_set(variable, **_identity(variable, item), state="absent"), *references]
+            return [set_item(variable, **item, state="absent")]
+        references = self.delete_references(item, name) if variable.startswith("pve_access") else []
+        return [set_item(variable, **_identity(variable, item), state="absent"), *references]
 
-    def _delete_references(self, removed, name):
+    def delete_grant(self):
+        words = ("acl", "token", "firewall_rule", "user")
+        variable, (_word, name), item = self.pick([one for one in list_items(self.variables) if one[1][0] in words])
+        references = self.delete_references(item, name) if variable == "pve_access_users" else []
+        return [{"variable": variable, "delete": _identity(variable, item)}, *references]
+
+    def drop_variable(self):
+        """As if its file were missing."""
+        variables = ("pve_access_acls", "pve_access_tokens", "pve_firewall_rules")
+        return [{"variable": self.pick([name for name in variables if self.declared(name)]), "undefine": True}]
+
+    def remove_built_in(self):
+        user = set_item("pve_access_users", userid="root@pam", state="absent")
+        return [self.pick([user, set_item("pve_access_roles", roleid="PVEAdmin", state="absent")])]
+
+    def delete_references(self, removed, name):
         referring = [one for one in list_items(self.variables) if one[2] is not removed and name in split_words(one[2])]
         edits = [{"variable": variable, "delete": _identity(variable, item)} for variable, _key, item in referring]
         return edits if self.chance(0.85) else []
 
 
-def _set(variable, **settings):
+def set_item(variable, **settings):
     return {"variable": variable, "set": settings}
 
 

@@ -5,21 +5,22 @@ import shutil
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from pvestandin import configs
-from pvestandin.errors import ApiError
-
-from . import advice
+from . import advice, faults
 from .clock import CLOCK
-from .edits import Author
+from .guest_edits import GuestAuthor
 from .inventory import apply_edit, describe_edit
 from .world import FORGOTTEN, NAME, SHARED
 
 HOUR = 3600
+INTERRUPT = {"*": "interrupt"}
 
 
 @dataclass(frozen=True)
 class Event:
-    """C(who): inventory, operator, others or world. C(then): what people often do next. C(text) is for C(str.format)."""
+    """C(who): inventory, operator, others or world. C(then): what people often do next. C(text) is for C(str.format).
+
+    C(draw) may take a variant, which a situation names.
+    """
 
     who: str
     text: str | Callable
@@ -40,39 +41,52 @@ def event(who, text, weight, draw=lambda _story: {}, then=""):
     return declare
 
 
-def _node(*states):
+def draw_node(*states):
     return lambda story: {"node": story.pick(story.world.named(*states))}
 
 
-def _guest(story):
-    return {"vmid": story.pick([vmid for vmid, one in story.state.guests.items() if one.node in story.world.online])}
+def draw_guest(story):
+    online = story.world.online
+    return {"vmid": story.pick_guest([vmid for vmid, one in story.state.guests.items() if one.node in online])}
 
 
-def _guest_and_node(story):
-    guest = _guest(story)
+def draw_guest_and_node(story):
+    guest = draw_guest(story)
     return {
         **guest,
         "node": story.pick([name for name in story.world.online if name != story.guest(guest["vmid"]).node]),
     }
 
 
+def _draw_halfway(story, variant):
+    return {"faults": [faults.draw_halfway(story.random)]} if variant == "halfway" else {}
+
+
 # -- the inventory
 
 
-def _draw_edits(story):
+def _list_first_edits(author):
+    adders = [author.add_guest] * author.random.randint(1, 3)
+    if author.story.focus == "access":
+        adders += [author.add_group, author.add_ipset, author.add_pool]
+        adders += [author.add_user, author.add_rule, author.add_acl, author.add_token]
+    return adders
+
+
+def _draw_edits(story, variant=None):
     variables, edits = copy.deepcopy(story.checkout.variables), []
-    author = Author(story, variables)
-    is_empty = not variables.get("pve_guests")
-    for _edit in range(story.random.randint(2, 4) if is_empty else story.random.choice([1, 1, 2, 3])):
-        for one in author.add_guest() if is_empty else author.draw(story.focus):
+    author = GuestAuthor(story, variables)
+    if variant:
+        name, *needs = variant.split()
+        writers = [lambda: getattr(author, name)(*needs)]
+    elif variables.get("pve_guests"):
+        writers = [author.any] * story.random.choice([1, 1, 2, 3])
+    else:
+        writers = _list_first_edits(author)
+    for write in writers:
+        for one in write():
             apply_edit(variables, one)
             edits.append(one)
-    if is_empty and story.focus == "access":
-        edits += [*author.add_group(), *author.add_ipset(), *author.add_pool()]
-        for add in (author.add_user, author.add_rule, author.add_acl, author.add_token):
-            for one in add():
-                apply_edit(variables, one)
-                edits.append(one)
     return {"edits": edits, "commit": story.random.random() < 0.8}
 
 
@@ -80,7 +94,7 @@ def _describe_edits(edits, commit):
     return f"Edit{' and commit' * commit}: {'; '.join(map(describe_edit, edits))}"
 
 
-@event("inventory", _describe_edits, 16, _draw_edits, "apply apply plan")
+@event("inventory", _describe_edits, 16, _draw_edits, "apply plan plan plan")
 def edit(story, edits, commit):
     for one in edits:
         apply_edit(story.checkout.variables, one)
@@ -92,13 +106,14 @@ def correct(story):
     advice.correct_inventory(story)
 
 
-@event(
-    "inventory",
-    "The other administrator takes over, {merge}",
-    2,
-    lambda story: {"merge": story.pick(_MERGES)},
-    "edit apply",
-)
+_MERGES = {"behind": "without a pull", "pulled": "after a pull", "squashed": "after a squash merge"}
+
+
+def _draw_merge(story, variant=None):
+    return {"merge": _MERGES[variant or story.pick(list(_MERGES))]}
+
+
+@event("inventory", "The other administrator takes over, {merge}", 2, _draw_merge, "edit apply")
 def hand_over(story, merge):
     last = story.checkout
     story.switch_checkout()
@@ -108,19 +123,24 @@ def hand_over(story, merge):
         story.checkout.squash(last)
 
 
-_MERGES = ("without a pull", "after a pull", "after a squash merge")
-
 # -- the operator
 
 
 @event("operator", "Run plan.yml", 0.5, then="apply apply apply approve")
 def plan(story):
+    story.plan_file.unlink(missing_ok=True)
     story.run("plan", pve_plan_file=str(story.plan_file))
 
 
-@event("operator", "Run site.yml", 0.5)
-def apply(story):
-    story.run("site")
+def _draw_run(story, variant=None):
+    if variant == "limited":
+        return {"options": {"pve_guest_limit": story.pick_guest(list(story.state.guests))}}
+    return _draw_halfway(story, variant)
+
+
+@event("operator", "Run site.yml {options}", 0.5, _draw_run)
+def apply(story, options=None):
+    story.run("site", **options or {})
 
 
 @event("operator", "Run site.yml with the last plan as the approved one", 0.5)
@@ -139,9 +159,24 @@ def check(story, playbook):
     story.run(playbook, check=True)
 
 
-@event("operator", "Drain {node}", 3, _node("on"), "end_maintenance")
-def drain(story, node):
-    story.run("modules", limit=node, maintenance={"guests": {"*": "interrupt"}})
+def _draw_policy(story):
+    """The empty one is the default, which interrupts no guest."""
+    vmid = story.pick_guest(list(story.state.guests) or ["100"])
+    special = [{vmid: "keep", **INTERRUPT}, {vmid: "migrate", **INTERRUPT}, {vmid: "interrupt"}]
+    return story.pick([{}, {}, {}, INTERRUPT, INTERRUPT, *special])
+
+
+def _draw_drain(story, variant=None):
+    nodes = [name for name in story.world.online if variant != "other" or name not in story.list_drained()]
+    guest = story.state.guests.get(story.subject)
+    node = guest.node if guest and guest.node in nodes else story.pick(nodes)
+    policy = INTERRUPT if variant in ("interrupt", "halfway") else _draw_policy(story)
+    return {"node": node, "policy": policy, **_draw_halfway(story, variant)}
+
+
+@event("operator", "Drain {node} with the policy {policy}", 3, _draw_drain, "end_maintenance")
+def drain(story, node, policy=INTERRUPT):
+    story.run("modules", limit=node, maintenance={"guests": policy})
 
 
 @event("operator", "End the maintenance of {node}", 3, lambda story: {"node": story.pick(story.list_drained())})
@@ -149,31 +184,93 @@ def end_maintenance(story, node):
     story.run("modules", limit=node, maintenance={"state": "absent"})
 
 
-@event("operator", "{node} has an update. Run upgrade.yml", 4, _node("on"))
-def upgrade(story, node):
+@event("operator", "{node} has an update. Run upgrade.yml with the policy {policy}", 3, _draw_drain)
+def upgrade(story, node, policy=INTERRUPT):
     story.world.nodes[node].has_update = True
-    story.run("upgrade")
+    story.run("upgrade", **{"pve_upgrade_guests": policy} if policy else {})
 
 
-@event("operator", "Move {vmid} to {node} with guest_migrate", 4, _guest_and_node)
-def migrate(story, vmid, node):
-    story.run(
-        "modules", limit=story.pick(story.world.online[:1]), migration={"guests": [vmid], "node": node, "restart": True}
-    )
+def _call_module(story, **extra):
+    story.run("modules", limit=story.pick(story.world.online[:1]), **extra)
 
 
-def _draw_restore(story):
-    vmid = story.pick(sorted({name.split("-")[2] for name in story.state.backups}))
-    return {"vmid": vmid, "replace": story.random.random() < 0.9}
+def _draw_migration(story, variant=None):
+    drawn = {**draw_guest_and_node(story), "restart": story.random.random() < 0.6}
+    targets = {
+        "back": story.list_recovered(),
+        "drained": story.list_drained(),
+        "lacking": sorted(story.layout["lacks"].values()),
+    }
+    if variant in targets:
+        drawn |= {"node": story.pick(targets[variant]), "restart": True}
+    elif story.random.random() < 0.15:
+        drawn["options"] = {"storage": story.pick(story.storages)}
+    return drawn | _draw_halfway(story, variant)
 
 
-@event("operator", "Run restore.yml for {vmid} (consent to replace it: {replace})", 4, _draw_restore)
-def restore(story, vmid, replace):
-    consent = [f"{vmid} {story.guest(vmid).name}"] if replace and vmid in story.state.guests else []
-    story.run("restore", pve_restore_guests=[int(vmid)], pve_restore_replace=consent)
+@event("operator", "Move {vmid} to {node} with guest_migrate (restart: {restart}) {options}", 4, _draw_migration)
+def migrate(story, vmid, node, restart=True, options=None):
+    _call_module(story, migration={"guests": [vmid], "node": node, "restart": restart, **(options or {})})
 
 
-def _draw_recovery(story):
+def _draw_consent(story, vmid, name, *, is_right):
+    """Return the words that name an object, none, or those for another one."""
+    return [f"{vmid} {name}"] if is_right else story.pick([[], [f"{vmid} other"], [f"{int(vmid) + 1} {name}"]])
+
+
+def _draw_snapshot(story, variant=None):
+    guest = story.guest(draw_guest(story)["vmid"])
+    if variant != "remove":
+        item = {"name": story.pick(["first", "second"]), "description": story.pick(["one", "two"])}
+        return {"item": {"vmid": guest.vmid, **item}, "consent": []}
+    name = story.pick(guest.snapshots)
+    consent = _draw_consent(story, guest.vmid, name, is_right=story.random.random() < 0.6)
+    return {"item": {"vmid": guest.vmid, "name": name, "state": "absent"}, "consent": consent}
+
+
+@event("operator", "Run guest_snapshot for {item} (consent: {consent})", 1, _draw_snapshot)
+def snapshot(story, item, consent):
+    _call_module(story, snapshots={"config": [item], "allow_remove": consent})
+
+
+def _draw_rollback(story):
+    guest = story.guest(story.pick_guest([vmid for vmid, one in story.state.guests.items() if one.snapshots]))
+    consent = _draw_consent(story, guest.vmid, guest.name, is_right=story.random.random() < 0.6)
+    return {"vmid": guest.vmid, "name": story.pick(guest.snapshots), "consent": consent}
+
+
+@event("operator", "Roll {vmid} back to {name} (consent: {consent})", 1.5, _draw_rollback)
+def rollback(story, vmid, name, consent):
+    _call_module(story, rollback={"guests": [int(vmid)], "snapshot": name, "allow_rollback": consent})
+
+
+def _pick_saved_guest(story):
+    return story.pick_guest(sorted({backup.vmid for backup in story.state.backups.values()}))
+
+
+def _draw_restore(story, variant=None):
+    vmid, options = _pick_saved_guest(story), {}
+    name = story.state.guests[vmid].name if vmid in story.state.guests else f"app{vmid}"
+    is_right = variant in ("confirmed", "halfway") or (variant is None and story.random.random() < 0.7)
+    if variant == "beside":
+        new_vmid = story.pick([301, 301, *map(int, story.state.guests)])
+        return {
+            "vmid": vmid,
+            "consent": [],
+            "options": {"pve_restore_guests": [{"vmid": int(vmid), "new_vmid": new_vmid}]},
+        }
+    if story.random.random() < 0.2:
+        options["pve_restore_storages"] = {story.pick(story.storages): story.pick(story.all_storages)}
+    consent = _draw_consent(story, vmid, name, is_right=is_right)
+    return {"vmid": vmid, "consent": consent, "options": options, **_draw_halfway(story, variant)}
+
+
+@event("operator", "Run restore.yml for {vmid} (consent: {consent}) {options}", 4, _draw_restore)
+def restore(story, vmid, consent, options=None):
+    story.run("restore", **{"pve_restore_guests": [int(vmid)], "pve_restore_replace": consent, **(options or {})})
+
+
+def _draw_recovery(story, variant=None):
     lost = (
         story.world.named("off", "cut", "new")
         or story.list_recovered()[:1]
@@ -184,7 +281,9 @@ def _draw_recovery(story):
     stranded = [vmid for vmid, guest in story.state.guests.items() if guest.node in nodes]
     option = story.random.choice(["all"] * 4 + ["guests", "exclude"]) if stranded else "all"
     chosen = {} if option == "all" else {f"pve_recover_{option}": story.random.sample(stranded, 1 + len(stranded) // 3)}
-    return {"nodes": ",".join(nodes), "options": chosen}
+    if variant == "unconfirmed":
+        chosen["pve_recover_confirm"] = story.pick([[], *(name for name in story.world.members if name not in nodes)])
+    return {"nodes": ",".join(nodes), "options": chosen, **_draw_halfway(story, variant)}
 
 
 @event("operator", "Run recover.yml --check for {nodes} {options}", 2, _draw_recovery, "recover")
@@ -200,22 +299,41 @@ def preview_recovery(story, nodes, options):
     "node_returns node_returns new_boot_disk new_boot_disk remove_node",
 )
 def recover(story, nodes, options):
-    story.run("recover", pve_recover_node=nodes, pve_recover_confirm=nodes, **options)
+    story.run("recover", pve_recover_node=nodes, **{"pve_recover_confirm": nodes, **options})
 
 
-@event("operator", "Run drill.yml for {vmid}", 1.3, lambda story: {"vmid": _draw_restore(story)["vmid"]})
-def drill(story, vmid):
-    story.run("drill", pve_drill_guests=[vmid])
+def _draw_drill(story):
+    vmid = _pick_saved_guest(story)
+    return {"vmid": vmid, "options": story.pick([{}, {"pve_drill_checks": {vmid: story.pick(["true", "false"])}}])}
 
 
-@event("operator", "Run recover.yml for {node}, which never returns", 12, _node("off"))
-def remove_node(story, node):
-    story.run("recover", pve_recover_node=node, pve_recover_confirm=node, pve_recover_remove=node)
+@event("operator", "Run drill.yml for {vmid} {options}", 1.3, _draw_drill)
+def drill(story, vmid, options=None):
+    story.run("drill", pve_drill_guests=[vmid], **options or {})
 
 
-@event("operator", "Run shutdown.yml", 1.3, then="start_up")
-def shut_down(story):
-    story.run("shutdown", pve_power_confirm=NAME, pve_power_offline=story.world.named("off"))
+def _draw_removal(story, variant=None):
+    lost = story.world.named("off", "cut")
+    node = (
+        ",".join(lost) if variant == "all" and lost else story.pick(story.world.online if variant == "online" else lost)
+    )
+    stranded = [vmid for vmid, guest in story.state.guests.items() if guest.node == node]
+    options = {"pve_recover_exclude": [story.pick_guest(stranded)]} if variant == "selective" else {}
+    return {"node": node, "options": options}
+
+
+@event("operator", "Run recover.yml for {node}, which never returns {options}", 8, _draw_removal)
+def remove_node(story, node, options=None):
+    story.run("recover", pve_recover_node=node, pve_recover_confirm=node, pve_recover_remove=node, **options or {})
+
+
+def _draw_shutdown(story, variant=None):
+    return {"confirm": story.pick(["", "other"])} if variant == "unconfirmed" else {}
+
+
+@event("operator", "Run shutdown.yml for '{confirm}'", 1.3, _draw_shutdown, "start_up")
+def shut_down(story, confirm=NAME):
+    story.run("shutdown", pve_power_confirm=confirm, pve_power_offline=story.world.named("off"))
 
 
 @event("operator", "Run startup.yml", 0.3)
@@ -226,88 +344,6 @@ def start_up(story):
 @event("operator", "All faults end. Follow the advice of the runs", 0.5)
 def follow_advice(story):
     advice.follow(story)
-
-
-# -- others
-
-
-def _draw_foreign_guest(story):
-    vmid = story.pick([str(number) for number in (201, 202) if str(number) not in story.state.guests])
-    return {"vmid": vmid, **_node("on")(story), "storage": story.pick(story.storages)}
-
-
-@event("others", "Somebody creates VM {vmid} on {node} and {storage}", 2, _draw_foreign_guest)
-def create_by_hand(story, vmid, node, storage):
-    settings = {"name": f"other{vmid}", "scsi0": f"{storage}:4", "net0": "virtio,bridge=vmbr0", "onboot": 1}
-    story.call("POST", f"/nodes/{node}/qemu", vmid=vmid, **settings)
-    story.call("POST", f"/nodes/{node}/qemu/{vmid}/status/start")
-
-
-@event("others", "Somebody migrates {vmid} to {node}", 2, _guest_and_node)
-def migrate_by_hand(story, vmid, node):
-    guest = story.guest(vmid)
-    # docs/recovery.md: "Proxmox VE itself knows nothing of this, so avoid the same in its web interface."
-    story.require(node not in story.list_recovered())
-    options = {"online": 1, "with-local-disks": 1} if guest.kind == "qemu" else {"restart": 1}
-    story.call("POST", f"{guest.path}/migrate", target=node, **options)
-
-
-@event("others", "Somebody starts or stops {vmid}", 1.3, _guest, "apply plan")
-def switch_by_hand(story, vmid):
-    guest = story.guest(vmid)
-    story.call("POST", f"{guest.path}/status/{'stop' if guest.runs_on else 'start'}")
-
-
-def _draw_change(story):
-    def any_of(word):
-        return story.pick([name for name in story.state.named(word) if name != "root@pam"])
-
-    def config():
-        return f"{story.guest(any_of('guest')).path}/config"
-
-    changes = [
-        lambda: ("PUT", f"/access/users/{any_of('user')}", {"groups": any_of("group"), "append": 1}),
-        lambda: ("PUT", f"/access/users/{any_of('user')}", {"comment": "by hand", "enable": 1}),
-        lambda: ("PUT", "/access/acl", {"path": "/storage", "users": any_of("user"), "roles": "PVEAuditor"}),
-        lambda: ("POST", f"/cluster/firewall/ipset/{any_of('ipset')}", {"cidr": "198.18.0.0/15"}),
-        lambda: ("POST", "/cluster/firewall/rules", {"type": "in", "action": "ACCEPT", "macro": "Ping", "enable": 1}),
-        lambda: ("PUT", "/access/password", {"userid": any_of("user"), "password": "chosen by its owner"}),
-        lambda: ("PUT", f"/pools/{any_of('pool')}", {"vms": any_of("guest")}),
-        lambda: ("PUT", config(), story.pick([{"memory": 768}, {"description": "by hand"}])),
-        lambda: (
-            "POST",
-            *story.pick([("/access/users", {"userid": "three@pve"}), ("/access/groups", {"groupid": "others"})]),
-        ),
-    ]
-    method, path, params = story.pick(changes)()
-    return {"method": method, "path": path, "params": params}
-
-
-@event("others", "Somebody calls {method} {path} {params}", 10, _draw_change, "apply edit edit")
-def change_by_hand(story, method, path, params):
-    story.call(method, path, **params)
-
-
-@event("others", "Somebody takes a snapshot of {vmid}", 1.5, _guest)
-def snapshot_by_hand(story, vmid):
-    story.call("POST", f"{story.guest(vmid).path}/snapshot", snapname="before")
-
-
-@event("others", "Somebody removes {vmid}", 1.3, _guest, "apply restore")
-def remove_by_hand(story, vmid):
-    story.call("POST", f"{story.guest(vmid).path}/status/stop")
-    story.call("DELETE", story.guest(vmid).path, purge=1)
-
-
-@event("others", "A backup of {vmid} is killed, and leaves its lock", 1.5, _guest)
-def leave_lock(story, vmid):
-    guest = story.guest(vmid)
-    story.require(story.world.has_quorum(guest.node))
-    with story.world.on(guest.node):
-        try:
-            configs.set_lock(guest.kind, guest.node, vmid, "backup")
-        except ApiError:
-            story.require(False)
 
 
 # -- the world
@@ -329,13 +365,17 @@ def hour(story):
     story.world.replicate()
 
 
-def _draw_loss(story):
-    story.require(len(story.world.online) == len(story.world.members) or story.random.random() < 0.15)
-    busy = [guest.node for guest in story.state.guests.values() if guest.node in story.world.online]
-    return {
-        "node": story.pick([*busy, *story.world.online]),
-        "seconds": story.pick([10, 90, 2 * FORGOTTEN, 2 * FORGOTTEN]),
-    }
+def _draw_loss(story, variant=None):
+    online, seconds = story.world.online, story.pick([10, 90, 2 * FORGOTTEN, 2 * FORGOTTEN])
+    if variant == "subject":
+        return {"node": story.guest(draw_guest(story)["vmid"]).node, "seconds": story.pick([seconds, 2 * FORGOTTEN])}
+    if variant == "other":
+        targets = [story.state.objects["replication", job]["target"] for job in story.state.list_jobs(story.subject)]
+        node = story.pick([name for name in targets if name in online] or online[1:])
+        return {"node": node, "seconds": 2 * FORGOTTEN}
+    story.require(len(online) == len(story.world.members) or story.random.random() < 0.15)
+    busy = [guest.node for guest in story.state.guests.values() if guest.node in online]
+    return {"node": story.pick([*busy, *online]), "seconds": seconds}
 
 
 @event(
@@ -356,12 +396,12 @@ def node_is_cut_off(story, node, seconds):
     story.wait(seconds)
 
 
-@event("world", "{node} is back", 8, _node("off", "cut"), "recover recover apply upgrade drain migrate")
+@event("world", "{node} is back", 8, draw_node("off", "cut"), "recover recover apply upgrade drain migrate")
 def node_returns(story, node):
     story.bring_back(node)
 
 
-@event("world", "{node} gets a new boot disk", 8, _node("off"), "recover")
+@event("world", "{node} gets a new boot disk", 8, draw_node("off"), "recover")
 def new_boot_disk(story, node):
     story.world.replace_boot_disk(node)
 
@@ -384,7 +424,7 @@ def storage_fills_up(story, storage, node):
         story.world.filler[node, storage] = True
 
 
-@event("world", "The backups of {vmid} are lost", 1.5, _guest)
+@event("world", "The backups of {vmid} are lost", 1.5, draw_guest)
 def backups_are_lost(story, vmid):
     for file in story.world.base.glob(f"backup/dump/vzdump-*-{vmid}-*"):
         shutil.rmtree(file) if file.is_dir() else file.unlink()

@@ -2,8 +2,10 @@
 
 from .clock import CLOCK
 
+# These wait for the next call, task or removal of a volume that they can strike
+_ARMED = ("call fails", "answer lost", "task fails", "task is killed", "volume is busy")
 KINDS = (
-    *("killed", "call fails", "answer lost", "task fails"),
+    *("killed", *_ARMED),
     *("node dies", "node is cut off", "node returns", "storage away", "storage full"),
 )
 
@@ -29,6 +31,13 @@ def draw(random, world, storages):
         fault["storage"] = random.choice(storages)
         fault["lasts"] = random.choice(["a few calls", "until a task ends", "until a task ends", "the run"])
     return fault
+
+
+def draw_halfway(random):
+    """Return a fault for the first or second long task of a run."""
+    kind = random.choice(["task is killed", "task is killed", "volume is busy", "task fails", "killed"])
+    late = random.randint(3, 12)
+    return {"kind": kind, "counts": "writes", "at": late if kind == "killed" else random.choice([1, 1, late])}
 
 
 def describe(fault):
@@ -61,7 +70,7 @@ class Faults:
     def _strike(self, fault, module_node):
         world, kind, node = self.world, fault["kind"], fault.get("node")
         states = [one.state for one in world.nodes.values()]
-        if kind in ("call fails", "answer lost", "task fails"):
+        if kind in _ARMED:
             self.armed.append(kind)
         elif kind == "killed":
             self.ending = Killed

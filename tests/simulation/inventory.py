@@ -43,8 +43,10 @@ LISTINGS = {
     "pve_datacenter_replication_jobs": Listing("replication", "id", "pve_datacenter_state", "replication_job"),
     "pve_backup_jobs": Listing("backup", "id", "pve_backup_state", "backup_job"),
     "pve_storage_definitions": Listing("storage", "storage", "pve_storage_state"),
+    "pve_guest_images": Listing("file", "name", "pve_guest_state"),
+    "pve_guest_snippets": Listing("file", "name", "pve_guest_state"),
 }
-BASE = {"pve_cluster_name": NAME, "pve_ha_watchdog_check": False, "pve_upgrade_guests": {"*": "interrupt"}}
+BASE = {"pve_cluster_name": NAME, "pve_ha_watchdog_check": False}
 SECRET = "correct-horse-battery"
 SECRETS = (SECRET, f"{SECRET}-2", f"{SECRET}: 'ü' $HOME")
 
@@ -68,9 +70,12 @@ def split_words(value):
 def apply_edit(variables, edit):
     """An edit sets a C(value), or changes an item: C(set) has its identifier and new settings, C(delete) its identifier.
 
-    C(instead_of): the identifier that the item had before.
+    C(instead_of): the identifier that the item had before. C(without): keys that it loses. C(undefine): the variable goes.
     """
     variable = edit["variable"]
+    if "undefine" in edit:
+        variables.pop(variable, None)
+        return
     if "value" in edit:
         variables[variable] = copy.deepcopy(edit["value"])
         return
@@ -83,9 +88,15 @@ def apply_edit(variables, edit):
         items.append(copy.deepcopy(given))
     else:
         item.update(copy.deepcopy(given))
+        for key in edit.get("without", ()):
+            item.pop(key, None)
 
 
 def describe_edit(edit):
+    if "undefine" in edit:
+        return f"{edit['variable']} is gone"
+    if "without" in edit:
+        return f"{edit['variable']} has {json.dumps(edit['set'])} without {', '.join(edit['without'])}"
     if "value" in edit:
         return f"{edit['variable']} is {json.dumps(edit['value'])}"
     if "instead_of" in edit:
@@ -130,6 +141,9 @@ class Checkout:
             self.runs = list(other.runs)
             self._git("fetch", "--quiet", "--no-auto-maintenance", str(other.directory), "HEAD")
             self._git("reset", "--quiet", "--hard", "FETCH_HEAD")
+
+    def find_applied(self, key):
+        return next((item for _variable, other, item in list_items(self.applied) if other == key), None)
 
     def has_made(self, run, variables):
         """Return whether the run was one of the inventory that has these variables now."""

@@ -12,3 +12,11 @@
     - name: Migrate guests
       baremetal.proxmox.guest_migrate: "{{ migration }}"
       when: migration is defined
+
+    - name: Take or remove snapshots
+      baremetal.proxmox.guest_snapshot: "{{ snapshots }}"
+      when: snapshots is defined
+
+    - name: Roll guests back
+      baremetal.proxmox.guest_rollback: "{{ rollback }}"
+      when: rollback is defined

@@ -7,13 +7,13 @@ import socket
 import subprocess
 from dataclasses import replace
 
-from pvestandin import maintenance, paths
+from pvestandin import guests, maintenance, paths
 from pvestandin.storage import datasets, records
 
 from .collection import load
 
 errors, commands = load("module_utils.core.errors"), load("module_utils.node.commands")
-_SILENT = ("ssh-keyscan", "dpkg-query", "corosync-cmapctl", "pct")
+_SILENT = ("ssh-keyscan", "dpkg-query", "corosync-cmapctl")
 
 
 def run(wiring, command, given, text):
@@ -22,7 +22,8 @@ def run(wiring, command, given, text):
         target = next(name for name in world.nodes if words[-2] in (name, world.address(name)))
         if world.nodes[target].state not in ("on", "cut"):
             raise errors.CliError(words, 255, "", "No route to host")
-        node, words = target, shlex.split(words[-1])
+        words = [word.replace(f"{world.base}/{node}/", f"{world.base}/{target}/") for word in shlex.split(words[-1])]
+        node = target
     is_write = words[0] in ("ha-manager", "pvecm", "systemd-run") or (words[0] == "zfs" and words[1] != "list")
     is_write |= bool(text) and words[0] != "openssl"
     wiring.faults.before(paths.node_name(), is_call=False, is_write=is_write)
@@ -39,6 +40,8 @@ def _run_script(world, node, words, text):
         raise NotImplementedError(f"This file is not in the world: {words[4]}")
     if text and not world.is_writable(node):
         raise errors.CliError(words, 1, "", "Permission denied")
+    # the disks of the real machine have nothing to wait for
+    words = [*words[:2], f"sync() {{ :; }}; {words[2]}", *words[3:]]
     done = subprocess.run(words, input=text or "", capture_output=True, text=True, check=False)
     if done.returncode:
         raise errors.CliError(words, done.returncode, done.stdout, done.stderr)
@@ -81,6 +84,10 @@ def _answer(world, node, words):
             return world.shut_down(node)
         case ["openssl", "x509", *_]:
             return f"X509v3 Subject Alternative Name:\n    IP Address:{world.address(node)}, DNS:{node}"
+        case ["pct", "exec", vmid, *_]:
+            if not guests.running(vmid):
+                raise errors.CliError(words, 255, "", f"container '{vmid}' not running!")
+            return ""
         case ["ip", *_]:
             return "[]"
         case [program, *_] if program in (*_SILENT, "systemctl"):

@@ -37,12 +37,19 @@ def _report(story, violation, options, seed):
         print(f"  To see the runs: python3 -m simulation --replay {file}", flush=True)
 
 
+def _report_retreats(story, seed, counts):
+    """Deleting what has worked is no repair, so these ends show where a message lacks advice that can be followed."""
+    counts["end", "clean after deleting items" if story.retreats else "without deleting items"] += 1
+    for deleted, error in story.retreats:
+        print(f"Seed {seed} is only clean after deleting {', '.join(deleted)}: {' '.join(error.split())[:400]}")
+
+
 def _summarize(counts, seconds):
     for name in EVENTS:
         counts["event", name] += 0
     for name in faults.KINDS:
         counts["fault", name] += 0
-    for heading in ("event", "fault", "run", "runs", "expected", "violation"):
+    for heading in ("event", "fault", "run", "runs", "end", "expected", "violation"):
         numbers = [f"{name} {number}" for (group, name), number in sorted(counts.items()) if group == heading]
         print(f"\n{heading}: {', '.join(numbers) or 'none'}")
     total = sum(number for (group, _name), number in counts.items() if group == "event")
@@ -69,6 +76,7 @@ def search(options):
                 coverage.end()
         seconds += time.process_time() - start
         counts += story.counts
+        _report_retreats(story, seed, counts)
         if options.record:
             parts = {key: getattr(story, key) for key in ("layout", "events", "verdicts", "violations", "steps")}
             records.append({**parts, "seed": seed, "skipped": driver.SKIPPED})

@@ -1,7 +1,9 @@
 """What the cluster's files and disks say at one moment. The collection has no part in reading it."""
 
+import json
 import os
 import re
+import zlib
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
@@ -9,7 +11,9 @@ from pathlib import Path
 from pvestandin import dispatch, guests, ha, maintenance, pvefiles
 from pvestandin.api import replication
 
+from .clock import CLOCK
 from .data import SLOT
+from .world import FOLDERS
 
 # The lists of the API, by the word for their objects, with the keys that identify one
 LISTS = {
@@ -42,6 +46,7 @@ class Guest:
     node: str
     config: dict
     runs_on: tuple
+    snapshots: tuple
 
     @property
     def name(self):
@@ -59,14 +64,28 @@ class Guest:
     def volumes(self):
         """By slot."""
         disks = {key: str(value) for key, value in self.config.items() if SLOT.fullmatch(key)}
-        return {slot: value.partition(",")[0] for slot, value in disks.items() if "media=cdrom" not in value}
+        disks = {slot: value for slot, value in disks.items() if "media=cdrom" not in value}
+        return {slot: value.partition(",")[0] for slot, value in disks.items() if not value.startswith("/")}
+
+    @cached_property
+    def words(self):
+        """All parts of its settings, such as the IDs of the volumes and files that it names."""
+        return {word for value in self.config.values() for word in re.split("[,=]", str(value))}
+
+    @property
+    def tags(self):
+        return set(re.findall(r"[^;, ]+", str(self.config.get("tags", ""))))
+
+    @property
+    def macs(self):
+        return {key: _MAC.findall(value) for key, value in self.config.items() if re.fullmatch(r"net\d+", key)}
 
 
 class State:
     """C(objects): the settings of each object, by its word and identifier. C(running): the nodes by VMID."""
 
     def __init__(self, world, earlier=None):
-        self.files = _read_files(world.pve)
+        self.files, self.time = _read_files(world.pve), CLOCK.now
         self.backups = world.data.list_backups()
         self.running = {}
         for node in world.nodes:
@@ -80,7 +99,8 @@ class State:
             self.guests = {vmid: self._read_guest(vmid, known[vmid]) for vmid in known if vmid not in self.temporary}
             self._listed = earlier._listed if earlier and earlier._sources == self._sources else _read_lists()
             self.ha = maintenance.notes()
-        self.objects, self.volumes = {**self._listed}, world.data.list_volumes()
+        self.objects = {**self._listed, **_read_images(world), **_list_guest_rules(self.files)}
+        self.volumes = world.data.list_volumes()
         for vmid, guest in self.guests.items():
             self.objects["guest", vmid] = {**guest.config, "node": guest.node, "running": int(bool(guest.runs_on))}
 
@@ -88,7 +108,21 @@ class State:
         guest = guests.read(known["node"], vmid, known["type"])
         config = {key: value for key, value in guest.current.items() if key != "digest"}
         config |= {f"pending {key}": value for key, value in guest.pending.items()}
-        return Guest(vmid, known["type"], known["node"], config, tuple(self.running.get(vmid, ())))
+        runs_on = tuple(self.running.get(vmid, ()))
+        return Guest(vmid, known["type"], known["node"], config, runs_on, tuple(guest.snapshots))
+
+    def list_jobs(self, vmid):
+        return [name for name in self.named("replication") if name.startswith(f"{vmid}-")]
+
+    def list_backups(self, vmid):
+        """Return the oldest first."""
+        return sorted((one for one in self.backups.values() if one.vmid == vmid), key=lambda one: one.time)
+
+    @property
+    def drained(self):
+        """The nodes that are in maintenance."""
+        record = json.loads(self.files.get("priv/baremetal-proxmox.json") or "{}")
+        return {*self.ha["nodes"], *record.get("nodes", ())}
 
     def named(self, word):
         return [name for kind, name in self.objects if kind == word]
@@ -141,8 +175,10 @@ class State:
 
     def list_stamps(self):
         """Return those of all copies."""
-        saved = [stamp for stamps in self.backups.values() for stamp in stamps.values()]
-        return [*(volume.stamp for volume in self.volumes if volume.stamp), *saved]
+        return [*(volume.stamp for volume in self.volumes if volume.stamp), *self.list_saved_stamps()]
+
+    def list_saved_stamps(self):
+        return [stamp for backup in self.backups.values() for stamp in backup.stamps.values()]
 
     def list_changes(self, earlier):
         """Return the old and new value of each setting that differs, by object. One that does not exist has no settings."""
@@ -162,6 +198,26 @@ def _read_files(directory):
         for name in names:
             if name not in _IGNORED_FILES and not name.startswith("standin-"):
                 found[f"{folder}/{name}".removeprefix(f"{directory}/")] = Path(folder, name).read_text()
+    return found
+
+
+def _read_images(world):
+    """Return the ID of each image and snippet, and its checksum by node."""
+    found = {}
+    for node in world.nodes:
+        for kind, folder in FOLDERS.items():
+            for file in (world.base / node / "var/lib/vz" / folder).glob("*"):
+                settings = found.setdefault(("file", file.name), {"volid": f"local:{kind}/{file.name}"})
+                settings[node] = zlib.crc32(file.read_bytes())
+    return found
+
+
+def _list_guest_rules(files):
+    found = {}
+    for name, text in files.items():
+        if guest := re.fullmatch(r"firewall/(\d+)\.fw", name):
+            for port in re.findall(r"-dport (\d+)", text) if int(guest[1]) < _SPARE_VMID else ():
+                found["guest_rule", f"{guest[1]} {port}"] = {"dport": port}
     return found
 
 

@@ -2,19 +2,21 @@
 
 import collections
 import copy
+import inspect
 import json
 import random
 import re
 import shutil
 from dataclasses import dataclass
+from functools import cached_property
 
-from . import advice, driver, faults, invariants
+from . import advice, driver, faults, invariants, others, situations  # noqa: F401 -- others declares events
 from .actions import Validation
 from .events import EVENTS
-from .inventory import Checkout
+from .inventory import Checkout, list_items
 from .state import State
 from .wiring import WIRING
-from .world import World, draw_layout
+from .world import Incidents, World, draw_layout
 
 _LOSSES, _REJOINING = "priv/baremetal-proxmox-losses.json", r'"pve\d": (true)'
 PLAIN = {"release": "9.2", "nodes": ["pve1", "pve2", "pve3"], "qdevice": False, "lacks": {}, "gibibytes": {}}
@@ -32,7 +34,10 @@ class Impossible(Exception):
 
 @dataclass
 class Run:
-    """C(is_calm): there was no fault, and Proxmox had nothing left to do. C(previous): the run right before, if it was calm."""
+    """C(is_calm): there was no fault, and Proxmox had nothing left to do. C(previous): the run right before, if it was calm.
+
+    C(has_steady_nodes): whatever else went wrong, no node came or went.
+    """
 
     playbook: str
     extra: dict
@@ -45,6 +50,29 @@ class Run:
     previous: "Run | None"
     limit: str | None
     has_new_nodes: bool
+    has_steady_nodes: bool
+    incidents: Incidents
+
+    @property
+    def plan(self):
+        """The run of plan.yml that has shown this very run."""
+        is_planned = self.is_site and self.previous and self.previous.playbook == "plan"
+        return self.previous if is_planned and "pve_guest_limit" not in self.extra else None
+
+    @cached_property
+    def items(self):
+        """What it applies, by the word and the identifier of the object."""
+        return {key: item for _variable, key, item in list_items(self.variables)} if self.applies_inventory else {}
+
+    @cached_property
+    def changes(self):
+        return self.after.list_changes(self.before)
+
+    @property
+    def restored(self):
+        """The VMIDs of the backups, by those under which it restores them."""
+        items = [one if isinstance(one, dict) else {"vmid": one} for one in self.extra.get("pve_restore_guests", ())]
+        return {str(item.get("new_vmid", item["vmid"])): str(item["vmid"]) for item in items}
 
     @property
     def is_preview(self):
@@ -75,7 +103,8 @@ class Run:
 class Story:
     """C(violations): the number of the event, the name of the invariant and a text. C(verdicts): one for each run.
 
-    C(steps): what a rack has to do for the same story.
+    C(steps): what a rack has to do for the same story. C(subject): the guest that the present situation is about.
+    C(retreats): the items that the operator had to delete from an inventory that had worked, and the error.
     """
 
     def __init__(self, layout, seed=0):
@@ -90,13 +119,19 @@ class Story:
         self.violations, self.verdicts, self.counts = [], [], collections.Counter()
         self.runs, self._calm_run = [], None
         self._faults, self._unfinished, self._recovered = [], {}, set()
-        self.clones, self.steps = set(), []
+        self.clones, self.steps, self.foreign_locks, self.retreats = set(), [], set(), []
+        self.subject, self._agenda = None, []
 
     # -- for the events
 
     @property
     def last_run(self):
         return self.runs[-1] if self.runs else None
+
+    @property
+    def all_storages(self):
+        """Those to which a volume may move. A rack has no others than the story's."""
+        return self.storages if "events" in self.layout else ["tank", "nas", "thin"]
 
     def require(self, condition):
         if not condition:
@@ -106,13 +141,15 @@ class Story:
         self.require(values)
         return self.random.choice(values)
 
+    def pick_guest(self, vmids):
+        return self.subject if self.subject in vmids else self.pick(vmids)
+
     def guest(self, vmid):
         self.require(vmid in self.state.guests)
         return self.state.guests[vmid]
 
     def list_drained(self):
-        record = json.loads(self.state.files.get("priv/baremetal-proxmox.json") or "{}")
-        return [name for name in self.world.online if name in {*self.state.ha["nodes"], *record.get("nodes", ())}]
+        return [name for name in self.world.online if name in self.state.drained]
 
     def list_recovered(self):
         """Return the nodes for which the recovery has to be repeated when they are back."""
@@ -156,13 +193,21 @@ class Story:
         has_new_nodes = bool(world.named("new")) or "true" in re.findall(_REJOINING, before.files.get(_LOSSES, ""))
         hosts = {name: {**variables, "ansible_host": world.address(name)} for name in world.members}
         drawn, self._faults = faults.Faults(world, self._faults), []
+        incidents = world.incidents = Incidents()
         outcome = driver.Playbook(hosts, self.checkout.directory, extra, check=check, limit=limit).run(playbook, drawn)
         world.come_to_rest()
         after = self.state = State(world, before)
-        is_calm = is_steady and not outcome.struck
+        world.incidents = Incidents()
         run = Run(
-            playbook, extra, check, variables, outcome, before, after, is_calm, self._calm_run, limit, has_new_nodes
+            *(playbook, extra, check, variables, outcome, before, after),
+            is_calm=is_steady and not outcome.struck,
+            previous=self._calm_run,
+            limit=limit,
+            has_new_nodes=has_new_nodes,
+            has_steady_nodes=is_steady and not any(kind.startswith("node") for kind in outcome.struck),
+            incidents=incidents,
         )
+        self.clones |= set(run.restored.items())
         if outcome.code == 0 and not check:
             for node in set(run.lost_nodes).intersection(world.named("off")):
                 world.data.keep_after_all(node)
@@ -185,7 +230,7 @@ class Story:
     def look(self, *, is_excused=False):
         """Read the state. Unless a person or a broken disk is to blame, nothing may have been lost meanwhile."""
         before, self.state = self.state, State(self.world, self.state)
-        losses = invariants.data.list_losses(self.world.data, before, self.state, lambda _vmid: is_excused)
+        losses = invariants.data.list_losses(self.world.data, before, self.state, lambda _volume: is_excused)
         self._note(("newest_data_stays", f"Proxmox {text}") for text in losses)
         return self.state
 
@@ -193,7 +238,7 @@ class Story:
         self.violations += [(len(self.events) - 1, name, text) for name, text in found]
 
     def _remember(self, run):
-        outcome, changed = run.outcome, bool(run.after.list_changes(run.before))
+        outcome, changed = run.outcome, bool(run.changes)
         self.runs.append(run)
         self.checkout.runs.append(run)
         self._calm_run = run if run.is_calm else None
@@ -224,7 +269,7 @@ class Story:
                 self._recovered.discard(node)
             elif outcome.writes:
                 self._recovered.add(node)
-        if run.playbook == "site" and outcome.code == 0:
+        if run.playbook == "site" and outcome.code == 0 and "pve_guest_limit" not in run.extra:
             self.checkout.applied = run.variables
 
     def play(self, line):
@@ -255,47 +300,82 @@ class Story:
         last, world = self.events[-1]["do"], self.world
         if not world.online or any("-shutdown.json" in name for name in self.state.files):
             return self.random.choices(["start_up", "node_returns", "apply", "recover"], [8, 2, 1, 1])[0]
-        if not world.has_quorum(world.online[0]) and self.random.random() < 0.7:
-            return self.random.choice(["node_returns", "node_returns", "recover"])
+        has_ended = last in ("plan", "apply", "approve") and "approve" not in self._agenda[:1]
         is_invalid = EVENTS[last].who == "operator" and "Errors in the inventory" in self.last_run.outcome.readable
         if is_invalid and self.random.random() < 0.9:
+            self._skip_runs()
             return "correct"
-        if last in ("apply", "approve") and self.last_run:
-            if self.last_run.outcome.code == 2 and self.last_run.is_calm and world.online == world.members:
-                return "correct"
-            if self.last_run.outcome.writes and self.random.random() < 0.12:
-                return self.random.choice(["apply", "apply", "plan"])
-            if self.state.guests and not self.state.backups and self.random.random() < 0.6:
-                return "night"
+        is_refused = has_ended and last != "plan" and self.last_run.outcome.code == 2 and self.last_run.is_calm
+        is_edited = self.checkout.variables != self.checkout.applied
+        if (
+            last == "plan"
+            and has_ended
+            and "would fail" in self.last_run.outcome.readable
+            and self.random.random() < 0.6
+        ):
+            self._skip_runs()
+            return "correct"
+        if is_refused and last != "approve" and (is_edited or (not self._agenda and world.online == world.members)):
+            return "correct"
+        if self._agenda:
+            return self._agenda.pop(0)
+        self.subject = None
+        if not world.has_quorum(world.online[0]) and self.random.random() < 0.7:
+            return self.random.choice(["node_returns", "node_returns", "recover"])
+        if last in ("apply", "approve") and self.last_run.outcome.writes and self.random.random() < 0.12:
+            return self.random.choice(["apply", "apply", "plan"])
         if self.events[-1].get("faults") and self.last_run.outcome.code != 0 and self.random.random() < 0.6:
             return last
+        is_settled = world.is_whole and not (is_edited or self.list_drained() or self.list_recovered())
+        if is_settled and last != "plan" and self.random.random() < self.layout.get("situations", 0):
+            self._agenda = situations.draw(self)
+            return self._agenda.pop(0)
         if EVENTS[last].then and self.random.random() < (0.9 if last in ("edit", "plan", "correct") else 0.7):
             return self.random.choice(EVENTS[last].then)
-        if world.online != world.members and self.random.random() < 0.3:
-            return "recover" if world.named("new") else self.random.choice(["node_returns"] * 3 + ["new_boot_disk"])
-        if self.list_drained() and self.random.random() < 0.3:
-            return "end_maintenance"
+        if (repair := self._choose_repair()) and self.random.random() < 0.6:
+            return repair
         return self.random.choices(list(weights), list(weights.values()))[0]
+
+    def _choose_repair(self):
+        """Return the event that brings the cluster closer to an ordinary day, if there is one."""
+        world = self.world
+        if world.named("new") or (self.list_recovered() and world.online == world.members):
+            return "recover"
+        if world.online != world.members:
+            return self.random.choice(["node_returns"] * 4 + ["new_boot_disk"])
+        if self.list_drained():
+            return "end_maintenance"
+        if world.filler or world.away:
+            return "storage_fills_up" if world.filler else "hour"
+        return "plan" if self.checkout.variables != self.checkout.applied else None
+
+    def _skip_runs(self):
+        """Leave out the runs that a situation has for an edit."""
+        while self._agenda[:1] in (["plan"], ["apply"]):
+            self._agenda.pop(0)
+
+    def _draw_line(self, step):
+        name, _colon, variant = step.partition(":")
+        self.require(name in self.layout.get("events", EVENTS))
+        line = {"do": name, **EVENTS[name].draw(self, *filter(None, [variant]))}
+        # a fault would often hide what a situation is about
+        share = self.layout["faults"] / (4 if self.subject else 1)
+        if EVENTS[name].who == "operator" and name != "follow_advice" and self.random.random() < share:
+            count, storages = self.random.choice([1, 1, 2]), [*self.storages, "backup"]
+            line.setdefault("faults", [faults.draw(self.random, self.world, storages) for _fault in range(count)])
+        return line
 
     def draw(self, length):
         """Each story has its own mix of events, so that rare ones meet."""
         weights = {name: event.weight * self.random.choice([0.2, 1, 1, 3]) for name, event in EVENTS.items()}
         while len(self.events) < length - 1:
-            name = self._choose(weights)
+            step = self._choose(weights)
             try:
-                self.require(name in self.layout.get("events", EVENTS))
-                line = {"do": name, **EVENTS[name].draw(self)}
+                line = self._draw_line(step)
             except Impossible:
+                if step.startswith("edit:"):
+                    self._skip_runs()
                 continue
-            if (
-                EVENTS[name].who == "operator"
-                and name != "follow_advice"
-                and self.random.random() < self.layout["faults"]
-            ):
-                storages = [*self.storages, "backup"]
-                line["faults"] = [
-                    faults.draw(self.random, self.world, storages) for _ in range(self.random.choice([1, 1, 2]))
-                ]
             self.play(json.loads(json.dumps(line)))
         self.play({"do": "follow_advice"})
         return self
@@ -308,8 +388,9 @@ def draw(seed, length):
         [["tank", "nas"], ["tank", "tank", "nas", "thin", "local"], ["tank"], ["nas", "thin"]]
     )
     layout["kinds"] = chance.choice([["vm"], ["vm", "container"], ["vm", "container"]])
-    layout["focus"], layout["git"] = chance.choice(["guests", "guests", "access"]), chance.random() < 0.3
+    layout["focus"], layout["git"] = chance.choice(["guests", "recovery", "access"]), chance.random() < 0.4
     layout["faults"] = chance.choice([0.1, 0.4, 0.7])
+    layout["situations"] = chance.choice([0.3, 0.9, 0.9, 0.9])
     return Story(layout, seed).draw(length)
 
 
@@ -326,8 +407,11 @@ def replay(layout, events):
 
 
 def describe(line):
-    text, arguments = EVENTS[line["do"]].text, {key: line[key] for key in line if key not in ("do", "faults")}
-    told = text(**arguments) if callable(text) else text.format(**arguments).removesuffix(" {}")
+    event = EVENTS[line["do"]]
+    parameters = list(inspect.signature(event.play).parameters.values())[1:]
+    arguments = {one.name: line.get(one.name, one.default) for one in parameters}
+    told = event.text(**arguments) if callable(event.text) else event.text.format(**arguments)
+    told = told.removesuffix(" {}").removesuffix(" None")
     return told + "".join(f", with the fault: {faults.describe(fault)}" for fault in line.get("faults", ()))
 
 

@@ -25,13 +25,13 @@ from pvestandin.errors import Failure
 from pvestandin.storage import probe, space
 
 from . import programs
+from . import tasks as halfway
 from .clock import CLOCK
 from .collection import load
 from .faults import Faults
 from .world import GIB, SHARED
 
 errors = load("module_utils.core.errors")
-_RESTORES = ("qmrestore", "vzrestore", "vzdump")
 _BOOKKEEPING = re.compile(r"\.tmp|~$|-turn\.json|-history/")
 # Each module writes it twice, so it would attract most faults
 _LOCK = "/baremetal-proxmox.json"
@@ -77,6 +77,7 @@ class Wiring:
                 world.forget(path.rpartition("/")[2])
             peers.forget()
             self.writes += [f"{method} {path}"] * (answer.status < 400)
+            world.incidents.rejected += [f"{method} {path}: {answer.message}"] * (answer.status >= 400)
             if self.faults.take("answer lost"):
                 raise errors.ConnectionLost(method, path, "connection reset", maybe_done=True)
         body = json.loads(json.dumps(answer.body()))
@@ -98,13 +99,20 @@ class Wiring:
         return answer.status, answer.data, answer.message, answer.errors, answer.attributes
 
     def run_task(self, context, kind, ident, work, **arguments):
-        """A task has ended when its ID is known. Backups and restores fail in their midst, others at once."""
+        """A task has ended when its ID is known. Backups and restores fail in their midst, others at once, unless killed."""
         task = tasks.Task(context.node, 1, next(self._task_numbers), int(time.time()), kind, ident, context.user)
-        fails = kind not in _RESTORES and self.faults.take("task fails")
+        fails = kind not in halfway.RESTORES and self.faults.take("task fails")
         job = {"upid": task.upid, "module": work.__module__, "function": work.__qualname__, "arguments": arguments}
         task.log.parent.mkdir(parents=True, exist_ok=True)
         with task.log.open("w") as log, contextlib.redirect_stdout(log):
-            tasks.run({**job, "fail": "got timeout" if fails else None, "foreground": False})
+            try:
+                if not fails and halfway.can_be_killed(kind) and self.faults.take("task is killed"):
+                    halfway.kill(kind, arguments)
+                tasks.run({**job, "fail": "got timeout" if fails else None, "foreground": False})
+            except (halfway.WorkerKilled, Failure):
+                print("killed")
+        if error := re.search(r"TASK ERROR: (.*)", task.log.read_text()):
+            self.world.incidents.rejected.append(f"{kind} {ident}: {error[1]}")
         tasklist.update(task)
         self.faults.after_task()
         return task.upid
@@ -112,6 +120,8 @@ class Wiring:
     def interrupt_task(self, _kind, _vmid):
         if self.faults.take("task fails"):
             raise Failure("Input/output error")
+        if self.faults.take("task is killed"):
+            raise halfway.WorkerKilled
 
     # -- storages
 
@@ -259,6 +269,7 @@ def connect(scratch):
     os.environ.update(PVE_STANDIN_NODE="controller", PVE_STANDIN_ROOT=f"{scratch}/controller")
     _compile_templates_once()
     _wire_standin()
+    halfway.connect(WIRING)
     _wire_machine()
     _wire_collection()
     CLOCK.on_sleep = WIRING.sleep

@@ -19,7 +19,10 @@ from .data import Data
 NAME = "rack"
 GIB = 2**30
 TEMPLATE, IMAGE, SNIPPET = "local:vztmpl/debian.tar.zst", "local:import/debian.qcow2", "local:snippets/user.yml"
+ISO = "local:iso/debian.iso"
+FOLDERS = {"vztmpl": "template/cache", "iso": "template/iso", "import": "import", "snippets": "snippets"}
 FILES = {TEMPLATE: "template/cache/debian.tar.zst", IMAGE: "import/debian.qcow2", SNIPPET: "snippets/user.yml"}
+FILES[ISO] = "template/iso/debian.iso"
 STORAGES = {
     "local": "dir: local\n\tpath /var/lib/vz\n\tcontent images,rootdir,iso,vztmpl,import,snippets\n",
     "nas": "dir: nas\n\tpath /nas\n\tcontent images,rootdir\n\tshared 1\n",
@@ -28,8 +31,8 @@ STORAGES = {
     "thin": "lvmthin: thin\n\tvgname pve\n\tthinpool data\n\tcontent images,rootdir\n",
 }
 SHARED, ON_BOOT_DISK = ("nas", "backup"), ("local", "thin")
-# What one node may lack, and the others have
-LACKS = ("vmbr1", "VLAN 30", SNIPPET, "tank", "thin")
+# What one node may lack, and the others have, with the share of such clusters
+LACKS = {"vmbr1": 0.5, "VLAN 30": 0.3, SNIPPET: 0.25, "tank": 0.15, "thin": 0.25}
 # Seconds without quorum until the watchdog resets a node, and until the cluster has forgotten a node's last report
 WATCHDOG, FORGOTTEN = 60, 300
 _CERTIFICATE = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
@@ -37,12 +40,12 @@ _HOLD = "etc/systemd/system/pve-guests.service.d/baremetal-proxmox-shutdown.conf
 
 
 def draw_layout(random):
-    names = [f"pve{number}" for number in range(1, random.choice([2, 3, 3, 3, 4, 5]) + 1)]
+    names = [f"pve{number}" for number in range(1, random.choice([2, 2, 3, 3, 3, 3, 4, 5]) + 1)]
     return {
         "release": random.choice(["8.4", "9.2", "9.2", "9.3"]),
         "nodes": names,
-        "qdevice": len(names) % 2 == 0 and random.random() < 0.85,
-        "lacks": {what: random.choice(names) for what in LACKS if random.random() < 0.25},
+        "qdevice": len(names) % 2 == 0 and random.random() < 0.75,
+        "lacks": {what: random.choice(names) for what, share in LACKS.items() if random.random() < share},
         "gibibytes": {name: random.choice([12, 24, 500, 500]) for name in names},
     }
 
@@ -66,6 +69,20 @@ class Node:
         return self.state in ("on", "cut", "new")
 
 
+@dataclass
+class Incidents:
+    """What has happened during a run, and may not show in the state after it.
+
+    C(interrupted): guests that ran and were stopped. C(started): the settings with which each guest was last started.
+    C(rejected): Proxmox's errors for writes and tasks. C(lost_quorum): a reboot has left the other nodes without it.
+    """
+
+    interrupted: set = field(default_factory=set)
+    started: dict = field(default_factory=dict)
+    rejected: list = field(default_factory=list)
+    lost_quorum: bool = False
+
+
 class World:
     """C(away): until when a storage is inactive. C(filler): the bytes that others have put on it. Both by node and storage."""
 
@@ -73,7 +90,7 @@ class World:
         self.base, self.layout, self.pve = base, layout, base / "pve"
         self.nodes = {name: Node(name, number) for number, name in enumerate(layout["nodes"], 1)}
         self.away, self.filler, self.expected_votes, self._locks = {}, {}, None, {}
-        self.data, self.has_qdevice = Data(self), layout["qdevice"]
+        self.data, self.has_qdevice, self.incidents = Data(self), layout["qdevice"], Incidents()
         # whether the stand-in is at work, and not the collection
         self.is_busy = False
         CLOCK.set(START)
@@ -268,6 +285,7 @@ class World:
 
     def _stop_guests(self, name):
         with self.on(name):
+            self.incidents.interrupted |= {marker.name for marker in paths.at(guests.RUNNING).glob("*")}
             guest_processes.stop_all()
             shutil.rmtree(self.base / name / guests.RUNNING.lstrip("/"), ignore_errors=True)
             (self.base / name / "run/baremetal-proxmox-shutdown").unlink(missing_ok=True)

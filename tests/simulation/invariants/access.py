@@ -4,7 +4,8 @@ from pvestandin import passwords
 from pvestandin.errors import Failure
 
 from ..inventory import SECRETS, is_absent, list_items
-from .table import invariant
+from .consents import is_left_alone
+from .table import invariant, is_complete
 
 _GRANTS = ("acl", "token", "firewall_rule", "user")
 
@@ -16,6 +17,8 @@ def _list_grants(variables):
         if word in _GRANTS and not is_absent(item):
             grants.add((word, name))
             grants |= {("membership", f"{name} {group}") for group in item.get("groups", ())}
+        elif word == "guest" and not is_absent(item):
+            grants |= {("guest_rule", f"{name} {rule['dport']}") for rule in item.get("firewall", {}).get("rules", ())}
     return grants
 
 
@@ -25,10 +28,6 @@ def _is_in_effect(state, grant):
         user, group = name.split()
         return _is_in_effect(state, ("user", user)) and group in state.objects["user", user]["groups"]
     return grant in state.objects and (word != "user" or bool(state.objects[grant]["enable"]))
-
-
-def _is_complete(story, run):
-    return run.is_site and run.outcome.code == 0 and story.world.is_whole and "node returns" not in run.outcome.struck
 
 
 def _is_handed_over(run, grant):
@@ -43,7 +42,8 @@ def _list_owed(story, run):
     """Return what the runs of this inventory have put into effect, and none of them has taken back or handed over."""
     owed = set()
     for past in story.runs:
-        declared = _list_grants(past.variables) if past.applies_inventory else set()
+        is_whole = past.applies_inventory and "pve_guest_limit" not in past.extra
+        declared = _list_grants(past.variables) if is_whole else set()
         if not story.checkout.has_made(past, run.variables):
             # docs/removing.md: "What other people or other inventories have made stays."
             owed -= declared
@@ -58,7 +58,7 @@ def _list_owed(story, run):
 @invariant
 def dropped_access_is_withdrawn(story, run):
     """docs/removing.md: "A run takes back what an earlier run of the same inventory has granted"."""
-    if not _is_complete(story, run):
+    if not is_complete(story, run):
         return
     foreign = [
         past for past in story.runs if past.applies_inventory and not story.checkout.has_made(past, run.variables)
@@ -66,6 +66,9 @@ def dropped_access_is_withdrawn(story, run):
     # docs/removing.md: "A commit that the checkout lacks has granted it: It stays."
     kept = _list_grants(run.variables) | (_list_grants(foreign[-1].variables) if foreign else set())
     for grant in sorted(_list_owed(story, run) - kept):
+        # docs/removing.md: if you delete "A whole guest", the run "Keeps the guest and its firewall"
+        if grant[0] == "guest_rule" and "firewall" not in run.items.get(("guest", grant[1].split()[0]), {}):
+            continue
         if _is_in_effect(run.after, grant) and not _is_handed_over(run, grant):
             yield f"keeps a {grant[0]} that it no longer declares: {grant[1]}"
 
@@ -91,9 +94,9 @@ def _may_be_chosen(story, key, option, password):
 @invariant
 def written_secrets_work(story, run):
     """docs/concepts.md: "A run applies a secret when it differs from the stored one"."""
-    for _variable, key, item in list_items(run.variables) if _is_complete(story, run) else ():
+    for _variable, key, item in list_items(run.variables) if is_complete(story, run) else ():
         option = {"user": "password", "guest": "cipassword"}.get(key[0])
-        if option not in item or is_absent(item):
+        if option not in item or is_absent(item) or (key[0] == "guest" and is_left_alone(run, key[1])):
             continue
         stored = run.after.get_password(key)
         if _opens(stored, item[option]):

@@ -5,39 +5,30 @@ import re
 import time
 
 from ..inventory import split_words
+from .consents import find_consent, gives_up
 from .table import invariant
 
 _SOURCE = re.compile(r"(its own disks)|its old volume|the (?:backup|replica) of (\d{4}-\d\d-\d\d \d\d:\d\d)")
 
 
-def _list_consents(run):
-    """Return the VMIDs whose data the run may destroy. An interrupted run may have left a guest without its name."""
-    named = run.extra.get("pve_restore_replace", [])
-    if run.playbook in ("site", "recover"):
-        named = [*run.variables.get("pve_guest_remove", ()), *run.variables.get("pve_guest_rebuild", ())]
-    consents = set()
-    for vmid, _space, name in (consent.partition(" ") for consent in named):
-        if vmid not in run.before.guests or run.before.guests[vmid].name in (name, ""):
-            consents.add(vmid)
-    return consents
-
-
 def list_losses(data, before, after, is_excused):
-    """Yield the writes that no copy has any more. C(is_excused) gets a VMID."""
+    """Yield the writes that no copy has any more. C(is_excused) gets a volume, and gives up its replicas with it."""
+    in_use = {volume.stamp for volume in after.slots.values() if volume}
+    for volume in before.volumes:
+        has_changed = volume not in after.volumes or (volume in before.slots.values() and volume.stamp not in in_use)
+        if has_changed and (is_excused(volume) or volume.vmid in before.temporary):
+            data.given_up |= data.trace([volume.stamp]) - data.trace(in_use)
     lost = data.trace(before.list_stamps()) - data.trace(after.list_stamps())
     newest = lost - {data.writes[stamp].parent for stamp in lost} - data.given_up
     for volume in (volume for volume in before.volumes if volume.stamp in newest):
-        if is_excused(volume.vmid) or volume.vmid in before.temporary:
-            data.given_up |= data.trace([volume.stamp])
-        else:
-            slot = data.writes[volume.stamp].slot
-            yield f"destroys the newest data: {slot} of {volume.vmid}, in {volume.volid} on {volume.place}"
+        slot = data.writes[volume.stamp].slot
+        yield f"destroys the newest data: {slot} of {volume.vmid}, in {volume.volid} on {volume.place}"
 
 
 @invariant
 def newest_data_stays(story, run):
     """The newest copy of a disk is never destroyed or overwritten without a consent that names it."""
-    yield from list_losses(story.world.data, run.before, run.after, _list_consents(run).__contains__)
+    yield from list_losses(story.world.data, run.before, run.after, lambda volume: gives_up(story, run, volume))
     for name in sorted(run.before.backups.keys() - run.after.backups.keys()):
         yield f"removes a backup: {name}"
 
@@ -48,8 +39,9 @@ def slots_hold_their_own_data(story, run):
     for (vmid, slot), volume in run.after.slots.items():
         if not (volume and volume.stamp) or volume.stamp == run.before.get_stamp(vmid, slot):
             continue
-        write = story.world.data.writes[volume.stamp]
-        if write.slot != slot or (write.vmid != vmid and (vmid, write.vmid) not in story.clones):
+        write, clones = story.world.data.writes[volume.stamp], {*story.clones, *run.restored.items()}
+        # a volume that the guest borrows is judged with its owner
+        if volume.vmid == vmid and (write.slot != slot or (write.vmid != vmid and (vmid, write.vmid) not in clones)):
             yield f"gives a slot the data of another: {slot} of {vmid} has {volume.stamp}"
 
 
@@ -63,9 +55,8 @@ def _awaits_detaching(story, run, vmid, slot):
 def _is_early_replica(run, vmid, slot):
     """A job that runs right after the creation copies a volume before its first write. No other copy may have any."""
     volume, old = run.after.slots[vmid, slot], run.before.slots[vmid, slot]
-    stamps = [one.stamp for one in run.before.volumes if one.place not in run.lost_nodes] + [
-        stamp for backup in run.before.backups.values() for stamp in backup.values()
-    ]
+    stamps = [one.stamp for one in run.before.volumes if one.place not in run.lost_nodes]
+    stamps += run.before.list_saved_stamps()
     has_copy = any(stamp.startswith(f"{vmid}/{slot}/") for stamp in stamps)
     return volume in run.before.volumes and volume.volid == old.volid and not has_copy
 
@@ -82,8 +73,11 @@ def _find_settled_state(story, run, vmid):
 
 @invariant
 def disks_stay_current(story, run):
-    """Only a restore, a rebuild or the loss of its node takes a disk back in time."""
-    excused = {*_list_consents(run), *story.world.data.list_failed_over(), *run.extra.get("pve_recover_guests", ())}
+    """Only a restore, a rollback, a rebuild or the loss of its node takes a disk back in time."""
+    excused = {vmid for vmid in run.before.guests if find_consent(story, run, vmid)}
+    excused |= set(run.extra.get("pve_recover_guests", ()))
+    if run.lost_nodes or not run.has_steady_nodes:
+        excused |= story.world.data.list_failed_over()
     for vmid, slot in sorted(run.after.slots.keys() & run.before.slots.keys()):
         # docs/recovery.md: "During a restore, the guest's configuration waits". The run that goes on is judged instead.
         if _is_parked(run.after, vmid) and (run.outcome.code != 0 or not run.lost_nodes):
@@ -99,14 +93,14 @@ def disks_stay_current(story, run):
 
 
 @invariant
-def restore_takes_the_newest_backup(_story, run):
-    if run.playbook != "restore" or run.outcome.code != 0 or not (run.is_calm and run.after.list_changes(run.before)):
+def restore_takes_the_newest_backup(story, run):
+    if run.playbook != "restore" or run.outcome.code != 0 or not (run.is_calm and run.changes):
         return
-    for vmid in map(str, run.extra["pve_restore_guests"]):
-        names = [name for name in run.before.backups if f"-{vmid}-" in name]
-        if names and (vmid not in run.before.guests or run.extra["pve_restore_replace"]):
-            newest = max(names, key=lambda name: name.split("-", 3)[3])
-            for slot, stamp in run.before.backups[newest].items():
+    for vmid, source in run.restored.items():
+        guest = run.after.guests.get(vmid)
+        backups = [one for one in run.before.list_backups(source) if guest and one.name == guest.name]
+        if backups and (vmid not in run.before.guests or find_consent(story, run, vmid)):
+            for slot, stamp in backups[-1].stamps.items():
                 if run.after.get_stamp(vmid, slot) != stamp:
                     yield f"does not restore the newest backup: {slot} of {vmid}"
 
@@ -124,7 +118,7 @@ def recovery_takes_the_newest_copy(story, run):
     """docs/recovery.md: "Each volume comes from its newest copy", unless the guest is listed."""
     data, places = story.world.data, ("_shared", *story.world.online)
     reachable = {one.stamp for one in run.before.volumes if one.place in places and "-kept-" not in one.volid}
-    reachable |= {stamp for stamps in run.before.backups.values() for stamp in stamps.values()}
+    reachable |= set(run.before.list_saved_stamps())
     for vmid, slot, old, new in _list_recovered_slots(story, run):
         newer = (data.trace([old]) - data.trace([new])) & reachable
         if newer and run.is_calm and vmid not in run.extra.get("pve_recover_guests", ()):

@@ -2,7 +2,7 @@
 
 import re
 
-from ..world import SHARED, SNIPPET
+from ..world import SNIPPET
 from .table import invariant
 
 
@@ -35,9 +35,22 @@ def _stays_down(run, vmid):
     return bool(re.search(rf"\b{vmid} \S+ stays down", run.outcome.readable))
 
 
+def _only_warns(run, guest, kind):
+    """Return whether the table of docs/placement.md has a warning for such a lack, and no refusal."""
+    if kind == "a volume":
+        # docs/recovery.md: if you list it, "The guest goes on without that volume."
+        return guest.vmid in run.extra.get("pve_recover_guests", ())
+    if kind == "a snippet" or guest.vmid not in run.before.guests:
+        return True
+    if run.lost_nodes:
+        return kind == "a VLAN"
+    is_returning = guest.node in run.before.drained or run.playbook == "upgrade"
+    return is_returning or guest.vmid not in run.before.running
+
+
 @invariant
 def guests_fit_their_nodes(story, run):
-    """No guest is put on a node where it cannot run. If the user has chosen that node, the run says what it lacks."""
+    """No guest is put on a node where it cannot run, or else the run says what it lacks."""
     world = story.world
     for vmid, guest in run.after.guests.items():
         old = run.before.guests.get(vmid)
@@ -48,7 +61,10 @@ def guests_fit_their_nodes(story, run):
             continue
         earlier = _list_obstacles(world, run.before, old) if old else {}
         for kind, name in _list_obstacles(world, run.after, guest).items():
-            if kind not in earlier and name not in run.outcome.readable and run.outcome.code is not None:
+            is_told = name in run.outcome.readable or run.outcome.code is None
+            # docs/placement.md: "A template needs no bridges, mappings or snippets, because it never starts."
+            is_needless = guest.config.get("template") and kind != "a volume"
+            if not (kind in earlier or is_needless or (is_told and _only_warns(run, guest, kind))):
                 yield f"puts a guest on a node without {kind}: {vmid} on {guest.node} lacks {name}"
 
 
@@ -60,12 +76,13 @@ def _has_moved(run, vmid):
 @invariant
 def storages_are_not_overfilled(story, run):
     """A full thin pool stops all its guests. Replicas of guests that a run moves or leaves alone are the scheduler's work."""
-    vmids = {
-        name.partition("-")[0] for word, name in run.after.list_changes(run.before) if word in ("guest", "replication")
-    }
+    vmids = {name.partition("-")[0] for word, name in run.changes if word in ("guest", "replication")}
     warnings = [line for line in run.outcome.readable.splitlines() if re.search(r"\b(free|space|room|left)\b", line)]
+    # docs/placement.md: in a recovery, a guest that may not fit "Stays down unless listed"
+    if run.lost_nodes and "pve_recover_guests" not in run.extra:
+        warnings = []
     for node in story.world.members:
-        for storage in sorted(set(story.storages) - set(SHARED)):
+        for storage in ("tank", "thin"):
             old = run.before.measure(node, storage)
             own = {vmid for vmid in vmids if not _has_moved(run, vmid) or run.after.guests[vmid].node == node}
             new = old + run.after.measure(node, storage, own) - run.before.measure(node, storage, own)
@@ -74,24 +91,14 @@ def storages_are_not_overfilled(story, run):
 
 
 @invariant
-def guests_keep_running(_story, run):
-    """Whoever ran before a drain, an upgrade, a migration, or the restore or recovery of another guest, runs afterwards."""
-    if run.applies_inventory or run.playbook in ("shutdown", "startup") or not (run.outcome.code == 0 and run.is_calm):
-        return
-    restored = set(map(str, run.extra.get("pve_restore_guests", ())))
-    for vmid in sorted(run.before.running.keys() - run.after.running.keys() - restored):
-        if not run.drained_node:
-            yield f"leaves a guest stopped: {vmid}"
-
-
-@invariant
 def operations_reach_their_goal(story, run):
     """What a drain, a shutdown and a startup are for."""
     if run.outcome.code != 0 or run.check:
         return
     emptied = story.world.members if run.playbook == "shutdown" else [run.drained_node]
+    policy = run.extra.get("maintenance", {}).get("guests", {})
     for vmid, nodes in run.after.running.items():
-        if set(nodes) & set(emptied):
+        if set(nodes) & set(emptied) and policy.get(vmid) != "keep":
             yield f"leaves a guest on a node that it should empty: {vmid}"
     shutdown = run.previous
     has_begun = shutdown and shutdown.playbook == "shutdown" and shutdown.outcome.writes
@@ -110,5 +117,12 @@ def recovery_brings_guests_back(story, run):
         volumes = [run.after.slots[vmid, slot] for slot in guest.volumes]
         is_stranded = guest.node in run.lost_nodes and guest.node not in world.online and vmid not in run.after.managed
         is_shared = volumes and all(volume and volume.is_shared for volume in volumes)
-        if is_stranded and is_shared and not any(_list_lacks(world, guest, node) for node in world.online):
+        # docs/placement.md: it "Stays down" if it "needs a path or PCI address of its old node"
+        is_tied = "hostpci0" in guest.config or any(word.startswith("/srv/host") for word in guest.words)
+        if (
+            is_stranded
+            and is_shared
+            and not is_tied
+            and not any(_list_lacks(world, guest, node) for node in world.online)
+        ):
             yield f"leaves a guest with shared disks behind: {vmid}"

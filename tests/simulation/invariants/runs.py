@@ -1,9 +1,10 @@
-"""Plans and runs say what they do, and come to an end."""
+"""Runs say what they do, and come to an end."""
 
 import re
 
 from ..inventory import SECRET, split_words
-from .table import describe_changes, invariant, is_related
+from ..world import NAME
+from .table import describe_changes, invariant
 
 
 @invariant
@@ -14,64 +15,38 @@ def previews_change_nothing(_story, run):
         yield f"writes in a preview: {writes}"
     # docs/replication.md: migrations and drains "run failed jobs again before the first guest moves", as the scheduler would
     acts = [write for write in writes if "/priv/" not in write and not write.endswith("/schedule_now")]
-    if acts and "nothing was changed" in " ".join(run.outcome.errors).lower() and run.after.list_changes(run.before):
+    if acts and "nothing was changed" in " ".join(run.outcome.errors).lower() and run.changes:
         yield f'says "Nothing was changed" after a change: {acts}'
 
 
-def _list_unplanned(run, words):
-    changes = run.after.list_changes(run.before)
-    # HA moves its guests as its rules say, and Proxmox turns their replication around
-    words = words | run.after.managed if words & {"ha_resource", "ha_rule", "ha_group"} else words
-    return {key: values for key, values in changes.items() if not is_related(key, values, words)}
+@invariant
+def confirmations_count(_story, run):
+    """docs/recovery.md, docs/shutdown.md: without the name of the lost node or of the cluster, nothing is changed."""
+    names = {"pve_recover_confirm": run.extra.get("pve_recover_node"), "pve_power_confirm": NAME}
+    if any(run.extra.get(variable, name) != name for variable, name in names.items()) and run.outcome.writes:
+        yield f"acts without a confirmation: {run.outcome.writes}"
 
 
 @invariant
-def run_follows_its_plan(story, run):
-    """Without a fault, a run does what its plan said, and fails only if the plan said so."""
-    plan = run.previous
-    if not (run.is_site and run.is_calm and plan and plan.playbook == "plan" and plan.outcome.code == 0):
-        return
-    if "would not fail" not in plan.outcome.readable:
-        return
-    if run.outcome.code != 0:
-        doubts = [line["change"] for line in plan.outcome.plan if line["action"] == "pending"]
-        doubts += [f"'{vmid}'" for vmid in re.findall(r"\[(\d+)\]\.running: may not start", plan.outcome.readable)]
-        # docs/plan.md: "A run can fail even if the plan shows no problem", for an outside reason such as a full storage
-        if not (story.world.filler or any(doubt in run.outcome.readable for doubt in doubts)):
-            yield f"fails after a plan that has passed: {run.outcome.errors}"
-        return
-    subjects = [line["subject"] for line in plan.outcome.plan if line["kind"] == "change"]
-    # they have no names
-    rules = [(line["old"], line["new"]) for line in plan.outcome.plan if "firewall_rule" in line["subject"]]
-    if unplanned := _list_unplanned(run, split_words([subjects, rules])):
-        yield f"changes what its plan has not named: {describe_changes(unplanned)}"
-    if subjects and not run.outcome.writes:
-        yield f"does nothing of its plan: {subjects}"
-    for vmid, node in re.findall(r"create (?:vm|container) (\d+) \S+\s+on (\w+)", plan.outcome.readable):
-        if vmid not in run.after.managed and run.after.guests[vmid].node != node:
-            yield f"creates a guest on another node than planned: {vmid} is not on {node}"
-
-
-@invariant
-def approval_binds(story, run):
-    """A run with an approved plan changes nothing else."""
-    if "pve_plan_approved" in run.extra and run.is_calm:
-        text = story.plan_file.read_text()
-        # docs/plan.md: "If you approve a plan with a ? or x line, you approve any change that the step turns out to need."
-        if not re.search('"kind": "(unknown|problem)"', text) and (other := _list_unplanned(run, split_words(text))):
-            yield f"goes beyond the approved plan: {describe_changes(other)}"
+def operations_check_first(_story, run):
+    """docs/placement.md, docs/drain.md: what Proxmox would refuse, the collection refuses before the first guest moves."""
+    is_operation = run.playbook in ("modules", "upgrade", "restore")
+    # docs/replication.md: they "run failed jobs again before the first guest moves". No check foresees a full storage.
+    rejected = [text for text in run.incidents.rejected if "schedule_now" not in text and "No space left" not in text]
+    if is_operation and run.is_calm and run.outcome.code != 0 and rejected:
+        yield f"runs into a refusal of Proxmox: {rejected[0]}"
 
 
 @invariant
 def second_run_changes_nothing(_story, run):
     first = run.previous
-    if not (run.is_calm and first and first.is_site and first.outcome.code == 0):
+    if not (run.is_calm and first and first.is_site and first.outcome.code == 0) or "pve_guest_limit" in first.extra:
         return
     if run.playbook == "plan":
         if lines := [line["change"] for line in run.outcome.plan if line["kind"] != "unknown"]:
             yield f"has something to do after a run: {lines}"
     elif run.is_site and "pve_plan_approved" not in run.extra:
-        if changes := run.after.list_changes(run.before):
+        if changes := run.changes:
             yield f"changes something the second time: {describe_changes(changes)}"
         elif run.outcome.code != 0 or run.outcome.changed:
             yield f"is not content the second time: {run.outcome.errors or run.outcome.writes}"
@@ -97,8 +72,7 @@ def list_leftovers(story):
     if state.ha["disarm"] or any(node.stopped_services for node in story.world.nodes.values()):
         yield "HA stays disarmed"
     for vmid, guest in state.guests.items():
-        # that of a backup is somebody else's
-        if guest.config.get("lock", "backup") != "backup":
+        if "lock" in guest.config and (vmid, guest.config["lock"]) not in story.foreign_locks:
             yield f"a guest stays locked: {vmid}"
     # docs/recovery.md: the record "lists the guests that have yet to start, the paused jobs and the changed HA settings"
     if not all(state.slots.values()):
@@ -109,5 +83,6 @@ def list_leftovers(story):
     advice = " ".join(run.outcome.readable for run in story.runs)
     for (word, name), settings in state.objects.items():
         held = {"disable", "ignored", "failback", "nofailback"} & split_words(settings) - declared
-        if word in ("replication", "ha") and held and f"pvesr enable {name}" not in advice:
+        is_by_hand = any(line.get("path") == f"/cluster/replication/{name}" for line in story.events)
+        if word in ("replication", "ha") and held and f"pvesr enable {name}" not in advice and not is_by_hand:
             yield f"a setting stays suspended: {word} {name} {settings}"

@@ -12,6 +12,12 @@ def invariant(function):
     return function
 
 
+def is_complete(story, run):
+    """Return whether site.yml has succeeded for all that the inventory declares."""
+    has_succeeded = run.is_site and run.outcome.code == 0 and "pve_guest_limit" not in run.extra
+    return has_succeeded and story.world.is_whole and "node returns" not in run.outcome.struck
+
+
 def is_related(key, values, words):
     """Return whether an object, or its changed values, have one of these names."""
     return bool((split_words([key[1], list(values.values())]) - _COMMON) & words)

@@ -129,8 +129,18 @@ def move(of: str, node: str, vmid: str, slot: str, storage: str, form: str | Non
         moved = devices.allocated(of, storage, vmid, guest.volumes, form=form)
     guest.current[slot] = devices.join(moved, given)
     _copy(of, volid, guest.current[slot])
-    if delete:
-        volumes.free(volid)
-    else:
+    is_freed = delete and _free_original(volid)
+    # a VM forgets an original that it could not free
+    if not is_freed and (of == "lxc" or not delete):
         configs.keep_unused(guest.current, volid)
     guests.write(node, vmid, guest, of)
+
+
+def _free_original(volid: str) -> bool:
+    """The move has succeeded by now, so an error is only logged."""
+    try:
+        volumes.free(volid)
+    except Failure as error:
+        print(error.message)
+        return False
+    return True

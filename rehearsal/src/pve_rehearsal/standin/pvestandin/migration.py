@@ -190,11 +190,12 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     paths.pve(guests.file(node, vmid, of)).rename(new)
     if of == "lxc":
         containers.locate(vmid, target, str(guest.current.get("rootfs", "")))
-    for volid in left:
-        volumes.free(volid)
+    is_clean = _free_originals(left)
     replication.follow(vmid, node, target)
     if running:
         start(of, target, vmid)
+    if not is_clean:
+        raise Failure("migration problems")
     _log("migration finished successfully")
 
 
@@ -211,6 +212,18 @@ def _require_bridges(current: Config, target: str) -> None:
         if bridge not in there and not bridges.is_included(bridge):
             _log(f"ERROR: online migrate failure - bridge '{bridge}' does not exist")
             raise Failure("migration problems")
+
+
+def _free_originals(volids: list[str]) -> bool:
+    """Return whether all are gone. The guest has moved, so the migration goes on after an error (phase3_cleanup, phase3)."""
+    is_clean = True
+    for volid in volids:
+        try:
+            volumes.free(volid)
+        except Failure as error:
+            _log(f"ERROR: removing local copy of '{volid}' failed - {error.message}")
+            is_clean = False
+    return is_clean
 
 
 def _note_formats(guest: Guest) -> None:
