@@ -302,8 +302,8 @@ stories: tools
 	@$(SIMULATE) --seed 1 --stories 24
 
 .PHONY: simulate
-simulate: tools ## years of a cluster, from new seeds: [MINUTES=10] [SEED=number] [AGAINST=commit of an earlier release]
-	@options="--minutes $(or $(MINUTES),10) $(if $(SEED),--seed $(SEED))"
+simulate: tools ## years of a cluster, from new seeds: [MINUTES=10] [SEED=number] [AGAINST=commit of an earlier release] [OPTIONS=...]
+	@options="--minutes $(or $(MINUTES),10) $(if $(SEED),--seed $(SEED)) $(OPTIONS)"
 	[ -n "$(AGAINST)" ] || exec $(SIMULATE) $$options
 	rm -f $(STATE)/stories.json
 	# 1: that release breaks an invariant

@@ -69,13 +69,17 @@ def _mend_cluster(story, text):
     missing = [vmid for vmid in missing if not (runs and vmid in runs[-1].restored and runs[-1].outcome.code)]
     if missing:
         story.run("restore", pve_restore_guests=sorted(set(map(int, missing))), pve_restore_replace=[])
-    return bool(locked or failed or missing)
+    tagged = re.findall(r"\[(\d+)\]: listed in the inventory, but excluded, because it has the tag", text)
+    for vmid in set(tagged) & story.state.guests.keys():
+        story.call("PUT", f"{story.state.guests[vmid].path}/config", delete="tags")
+    return bool(locked or failed or missing or tagged)
 
 
 def _list_advised_edits(story, text):
     for variable, consent in re.findall(r"set (pve_guest_\w+): \['([^']+)'\]", text):
-        if f"{consent} is missing, but has a" not in text:
-            yield {"variable": variable, "value": sorted({*story.checkout.variables.get(variable, ()), consent})}
+        yield {"variable": variable, "value": sorted({*story.checkout.variables.get(variable, ()), consent})}
+    for moment, vmid in re.findall(r"give it rebuild: '([^']+)', and set pve_guest_rebuild: \['(\d+)", text):
+        yield {"variable": "pve_guests", "set": {"vmid": int(vmid), "rebuild": moment}}
     for job in re.findall(r"replication_job\[([\d-]+)\]: the job may delete", text):
         yield {"variable": "pve_datacenter_replication_jobs", "set": {"id": job, "disable": True}}
     declared = [str(item["vmid"]) for item in story.checkout.variables.get("pve_guests", ())]

@@ -187,7 +187,7 @@ def leave_lock(story, vmid, lock="backup"):
     with _on_node_of(story, vmid):
         try:
             configs.set_lock(guest.kind, guest.node, vmid, lock)
-            story.foreign_locks.add((vmid, lock))
+            story.world.stale_locks.add((vmid, lock))
         except ApiError:
             story.require(False)
 

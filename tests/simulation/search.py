@@ -41,7 +41,10 @@ def _report_retreats(story, seed, counts):
     """Deleting what has worked is no repair, so these ends show where a message lacks advice that can be followed."""
     counts["end", "clean after deleting items" if story.retreats else "without deleting items"] += 1
     for deleted, error in story.retreats:
-        print(f"Seed {seed} is only clean after deleting {', '.join(deleted)}: {' '.join(error.split())[:400]}")
+        print(
+            f"Seed {seed} is only clean after deleting {', '.join(deleted)}: {' '.join(error.split())[:400]}",
+            flush=True,
+        )
 
 
 def _summarize(counts, seconds):

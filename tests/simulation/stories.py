@@ -119,7 +119,7 @@ class Story:
         self.violations, self.verdicts, self.counts = [], [], collections.Counter()
         self.runs, self._calm_run = [], None
         self._faults, self._unfinished, self._recovered = [], {}, set()
-        self.clones, self.steps, self.foreign_locks, self.retreats = set(), [], set(), []
+        self.clones, self.steps, self.retreats = set(), [], []
         self.subject, self._agenda = None, []
 
     # -- for the events

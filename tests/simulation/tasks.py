@@ -24,12 +24,13 @@ def _lock(of, node, vmid, lock):
     guest = guests.read(node, vmid, of)
     guest.current["lock"] = lock
     guests.write(node, vmid, guest, of)
+    return vmid, lock
 
 
 def _clone_halfway(of, node, new, **arguments):
     """clone_vm writes the locked configuration after each disk, and moves it to its node and pool last (PVE/API2/Qemu.pm)."""
     copies.clone(of=of, node=node, new=new, **{**arguments, "target": node, "pool": None})
-    _lock(of, node, new, "clone" if of == "qemu" else "create")
+    return _lock(of, node, new, "clone" if of == "qemu" else "create")
 
 
 def _move_halfway(of, node, vmid, slot, storage, form, **_arguments):
@@ -38,15 +39,14 @@ def _move_halfway(of, node, vmid, slot, storage, form, **_arguments):
     volumes.allocate(
         devices.allocated(of, storage, vmid, guest.volumes, form=form), devices.size_of(str(guest.current[slot]))
     )
-    if of == "lxc":
-        _lock(of, node, vmid, "disk")
+    return _lock(of, node, vmid, "disk") if of == "lxc" else None
 
 
 def _migrate_halfway(of, node, vmid, **_arguments):
     """phase1 locks the guest. A container has been shut down before that (prepare in PVE/LXC/Migrate.pm)."""
     if of == "lxc":
         guests.switch(vmid, False)
-    _lock(of, node, vmid, "migrate")
+    return _lock(of, node, vmid, "migrate")
 
 
 def _destroy_halfway(of, node, params):
@@ -68,9 +68,10 @@ def can_be_killed(kind):
     return kind in _HALFWAY
 
 
-def kill(kind, arguments):
+def kill(world, kind, arguments):
     """Do the first part of a task."""
-    _HALFWAY[kind](**arguments)
+    if lock := _HALFWAY[kind](**arguments):
+        world.stale_locks.add(lock)
     raise WorkerKilled
 
 

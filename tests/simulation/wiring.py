@@ -107,7 +107,7 @@ class Wiring:
         with task.log.open("w") as log, contextlib.redirect_stdout(log):
             try:
                 if not fails and halfway.can_be_killed(kind) and self.faults.take("task is killed"):
-                    halfway.kill(kind, arguments)
+                    halfway.kill(self.world, kind, arguments)
                 tasks.run({**job, "fail": "got timeout" if fails else None, "foreground": False})
             except (halfway.WorkerKilled, Failure):
                 print("killed")

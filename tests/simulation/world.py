@@ -91,6 +91,8 @@ class World:
         self.nodes = {name: Node(name, number) for number, name in enumerate(layout["nodes"], 1)}
         self.away, self.filler, self.expected_votes, self._locks = {}, {}, None, {}
         self.data, self.has_qdevice, self.incidents = Data(self), layout["qdevice"], Incidents()
+        # the VMID and the lock of each killed task that no record of the collection covers
+        self.stale_locks = set()
         # whether the stand-in is at work, and not the collection
         self.is_busy = False
         CLOCK.set(START)

@@ -79,7 +79,7 @@ def storages_are_not_overfilled(story, run):
     vmids = {name.partition("-")[0] for word, name in run.changes if word in ("guest", "replication")}
     warnings = [line for line in run.outcome.readable.splitlines() if re.search(r"\b(free|space|room|left)\b", line)]
     # docs/placement.md: in a recovery, a guest that may not fit "Stays down unless listed"
-    if run.lost_nodes and "pve_recover_guests" not in run.extra:
+    if run.lost_nodes and "pve_recover_guests" not in run.extra and any(_has_moved(run, vmid) for vmid in vmids):
         warnings = []
     for node in story.world.members:
         for storage in ("tank", "thin"):

@@ -72,7 +72,7 @@ def list_leftovers(story):
     if state.ha["disarm"] or any(node.stopped_services for node in story.world.nodes.values()):
         yield "HA stays disarmed"
     for vmid, guest in state.guests.items():
-        if "lock" in guest.config and (vmid, guest.config["lock"]) not in story.foreign_locks:
+        if "lock" in guest.config and (vmid, guest.config["lock"]) not in story.world.stale_locks:
             yield f"a guest stays locked: {vmid}"
     # docs/recovery.md: the record "lists the guests that have yet to start, the paused jobs and the changed HA settings"
     if not all(state.slots.values()):

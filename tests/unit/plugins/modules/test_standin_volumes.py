@@ -11,6 +11,8 @@ import pytest
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
 from pvestandin import guest_volumes, guests, pvefiles
 from pvestandin.cli import pvesm
+from pvestandin.errors import Failure
+from pvestandin.storage import volumes
 
 DEFINITIONS = {
     "files": "dir: files\n\tpath /srv/files",
@@ -205,3 +207,28 @@ def test_guests_and_replicas_of_an_older_stand_in_are_adopted_once(cluster):
     cluster.task("DELETE", "/nodes/pve1/storage/tank/content/vm-100-disk-0")
     guest_volumes.adopt()
     assert listed(cluster, "pve1") == set()
+
+
+@pytest.fixture
+def busy_volumes(monkeypatch):
+    def refuse(volid):
+        raise Failure(f"{volid} is busy")
+
+    monkeypatch.setattr(volumes, "free", refuse)
+
+
+@pytest.mark.usefixtures("busy_volumes")
+def test_a_migration_that_cannot_free_the_original_fails_with_its_guest_running_on_the_target(cluster):
+    vm(cluster, "thin", start=1)
+    options = {"target": "pve2", "online": 1, "with-local-disks": 1}
+    assert outcome(cluster, "POST", "/nodes/pve1/qemu/100/migrate", **options) == "migration problems"
+    assert cluster.call("GET", "/nodes/pve2/qemu/100/status/current")["status"] == "running"
+    assert listed(cluster, "pve1") == listed(cluster, "pve2") == {"thin:vm-100-disk-0"}
+
+
+@pytest.mark.usefixtures("busy_volumes")
+def test_a_move_that_cannot_free_the_original_succeeds_and_the_vm_forgets_it(cluster):
+    vm(cluster, "thin")
+    assert outcome(cluster, "POST", "/nodes/pve1/qemu/100/move_disk", disk="scsi0", storage="tank", delete=1) == "OK"
+    assert guests.read("pve1", "100").volumes == {"tank:vm-100-disk-0"}
+    assert listed(cluster, "pve1") == {"thin:vm-100-disk-0", "tank:vm-100-disk-0"}
