@@ -96,11 +96,11 @@ gathered:
 """
 
 from ..module_utils.resources.ha.objects import HaGroup
-from ..module_utils.resources.run import ResourceModule
+from ..module_utils.resources.ha.run import HaModule
 
 
 def main() -> None:
-    ResourceModule(HaGroup).run()
+    HaModule(HaGroup).run()
 
 
 if __name__ == "__main__":

@@ -110,11 +110,11 @@ gathered:
 """
 
 from ..module_utils.resources.ha.objects import HaResource
-from ..module_utils.resources.run import ResourceModule
+from ..module_utils.resources.ha.run import HaModule
 
 
 def main() -> None:
-    ResourceModule(HaResource).run()
+    HaModule(HaResource).run()
 
 
 if __name__ == "__main__":

@@ -126,11 +126,11 @@ gathered:
 """
 
 from ..module_utils.resources.ha.objects import HaRule
-from ..module_utils.resources.run import ResourceModule
+from ..module_utils.resources.ha.run import HaModule
 
 
 def main() -> None:
-    ResourceModule(HaRule).run()
+    HaModule(HaRule).run()
 
 
 if __name__ == "__main__":

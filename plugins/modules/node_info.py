@@ -132,6 +132,11 @@ node:
       description: All addresses of the machine's interfaces. With V(host).
       type: list
       elements: str
+    interfaces:
+      description: The names of the machine's interfaces, without those of guests. With V(host).
+      type: list
+      elements: str
+      version_added: 0.8.0
     unfinished:
       description:
         - Unfinished operations of the roles pve_host (C(install), and C(kernel) for the replacement of Debian's kernel), pve_ceph

@@ -76,6 +76,7 @@ options:
   nodes:
     description:
       - By the name of a node, its C(memory) in bytes, and the network C(interfaces) that it will have, by their names.
+      - A node that joins may also have the names of the C(links) that it has now.
       - The nodes for new guests are chosen with them.
     type: dict
     default: {}
@@ -316,6 +317,8 @@ def compare(module: _Module) -> dict[str, Any]:
             connections.forecast.interfaces[name] = node.get("interfaces") or {}
             if name in module.params["joining"] and node.get("memory"):
                 connections.forecast.joining[name] = node["memory"]
+                if "links" in node:
+                    connections.forecast.links[name] = node["links"]
         for step, given in zip(module.params["steps"], module.given, strict=True):
             found = [*map(_work, step["work"]), *_changes(module, step, given, connections)]
             lines = [Line(Change("", text), "problem") for text in step["problems"]]

@@ -97,6 +97,9 @@ class Change:
     note: str = field(default="", compare=False)
     # where a new guest is created
     node: str = field(default="", compare=False)
+    # the guests that HA migrates because of it, with the effects of that
+    migrates: tuple[str, ...] | None = field(default=None, compare=False)
+    effects: tuple[str, ...] = field(default=(), compare=False)
 
     @property
     def goal(self) -> Wanted:
@@ -302,7 +305,10 @@ def declared(resource: Resource, change: Change, **more: str) -> Declared:
     elif change.action == "delete":
         sentences.append(resource.outlives)
     summary = "; ".join(filter(None, sentences))
-    return wording.settings(values, resource.module, sides, resource.effects(change), summary, node=change.node)
+    effects = (*resource.effects(change), *change.effects)
+    entry = wording.settings(values, resource.module, sides, effects, summary, node=change.node)
+    entry.changes = tuple(replace(line, migrates=change.migrates) for line in entry.changes)
+    return entry
 
 
 def outcome(resource: Resource, change: Change) -> tuple[Item, Item]:

@@ -61,6 +61,8 @@ class Change:
     node: str = ""
     # people read these instead of the change itself
     parts: tuple[Part, ...] | None = None
+    # for a setting of HA, the guests that its manager migrates because of it
+    migrates: tuple[str, ...] | None = None
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "subject", mask_text(self.subject))
@@ -81,6 +83,10 @@ class Change:
         values: dict[str, object] = {"old": dict(self.old), "new": dict(self.new), "effects": list(self.effects)}
         if self.summary:
             values["summary"] = self.summary
+        if self.node:
+            values["node"] = self.node
+        if self.migrates is not None:
+            values["migrates"] = list(self.migrates)
         if self.parts is not None:
             values["parts"] = [part.as_dict() for part in self.parts]
         return {"change": str(self), "action": self.action, "subject": self.subject, "name": self.name, **values}

@@ -357,6 +357,7 @@ class NodeInfo(TypedDict, total=False):
     certificate_names: list[str]
     localhost: bool
     addresses: list[str]
+    interfaces: list[str]
     unfinished: UnfinishedInfo
     debian: DebianInfo
     architecture: str

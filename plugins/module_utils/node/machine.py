@@ -44,6 +44,7 @@ _MARKED = ("install", "kernel", "ceph", "backup_server", "recovery")
 # dpkg(1), package states
 UNFINISHED = re.compile(r"^Status: \S+ \S+ (?:half-installed|unpacked|half-configured|triggers-\w+)$", re.MULTILINE)
 
+_OF_GUEST = re.compile(r"(tap|veth|fwbr|fwln|fwpr)\d")
 _LOCALHOST = re.compile(r"^[ \t]*127\.0\.0\.1[^#\n]*[ \t]localhost(?:[\s#]|$)", re.MULTILINE)
 
 # ENOTCONN: the state of /etc/pve after a crash of pmxcfs. Not ECONNABORTED, which a read returns when pmxcfs stops: part of
@@ -190,6 +191,7 @@ class Machine:
             "fqdn": fqdn,
             "resolves_to": resolves_to,
             "addresses": self.addresses(),
+            "interfaces": sorted(name for name in self.listdir("/sys/class/net") if not _OF_GUEST.match(name)),
             "localhost": bool(_LOCALHOST.search(self.read("/etc/hosts") or "")),
             "unfinished": {name: self.path(f"{MARKS}/{name}").exists() for name in _MARKED},
             "debian": {

@@ -244,6 +244,7 @@ class Batch:
         self.results: dict[str, dict[str, Any]] = {}
         self.notes: list[str] = []
         self.planned = connections.planned
+        connections.forecast.ha_consequences = None
         modules = dict(config)
         excluded = modules.pop(EXCLUDED, None)
         ha = modules.pop("ha", None) or {}
@@ -337,11 +338,14 @@ class Batch:
         expansion: type[shipped.Expansion] = _imported(HA_EXPANSION)
         api = Api(client)
         api.planned, api.forecast, api.memory = self.planned, self.connections.forecast, self.connections.memory
+        api.forecast.is_recovering = given["recovering"]
         found = expansion.of({**given, "excludes": excludes}, api)
         if given["missing"] == "skip" and client.installed:
             sids = [one["sid"] for one in given["guests"] or () if one.get("state") != "absent"]
             self.connections.skipped |= postponing.missing_guests(api, sids)
         self.notes = found.notes
+        for text in found.warnings:
+            self.connections.module.warn(text)
         return found.modules
 
     def _removes_later(self, part: Part) -> bool:

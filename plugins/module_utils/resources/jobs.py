@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from ..api.connection import Api
@@ -46,8 +47,12 @@ from .access.pools import Pool
 from .cluster import Guest, Node
 from .member_lists import NOTE, MemberList
 from .relations import backup_jobs, failover, losses, prediction
-from .relations.cluster_state import State
-from .replication import eligibility, last_copy
+from .relations.cluster_state import LiveState, State
+from .relations.feasibility import check_picture
+from .relations.picture import PlannedJob
+from .relations.state import Forecast, LiveItems
+from .replication import last_copy
+from .replication.outlook import choose_new_target
 from .replication.targets import Targets
 from .storage import Storage
 from .versions import on_all_nodes
@@ -344,7 +349,7 @@ class ReplicationJob(Resource):
             if item.key in held or not keeping:
                 continue
             targets = {job.id: view.predict_target(job) for job in view.jobs}
-            target = targets.get(item.key) or _choose_new_target(api, item.key, str(item.values.get("target")))
+            target = targets.get(item.key) or choose_new_target(api, item.key, str(item.values.get("target")))
             if target in keeping:
                 held[item.key] = recovery_holds.describe_hold(target)
         return held
@@ -405,8 +410,8 @@ class ReplicationJob(Resource):
         leaving = {job.id for job in view.jobs if job.leaving}
         targets = {(str(job.vmid), job.target): job.id for job in view.jobs}
         guests, nodes = view.guests, view.nodes
-        chosen = {change.key: _choose_new_target(api, change.key, str(change.to_set["target"])) for change in made}
-        yield from eligibility.findings(api, [change for change in made if change.key not in leaving], chosen)
+        chosen = {change.key: choose_new_target(api, change.key, str(change.to_set["target"])) for change in made}
+        yield from _check_guests(api, [change for change in made if change.key not in leaving], chosen)
         for change in made:
             guest, target = guest_of(change.key), chosen[change.key]
             if change.key in leaving:
@@ -416,13 +421,9 @@ class ReplicationJob(Resource):
                 yield change.finding("", f"job '{targets[guest, target]}' already replicates guest {guest} to {target}")
             if guest not in guests and guest not in api.expected(Guest):
                 yield change.finding("id", missing("guest", guest, ()), pending=True, absent=f"guest {guest}")
-            elif guest not in guests and eligibility.predict_node(api, guest) == target:
-                yield change.finding("target", f"the new guest {guest} would be on {target}", "Give it another node")
             elif _find_home(view, guest) == target:
-                hint = "Name another node, or migrate the guest first"
-                yield change.finding(
-                    "target", f"guest {guest} runs on {target}", hint, pending=True, awaits=awaited.guest(guest, "node")
-                )
+                # its picture has refused that
+                continue
             elif (guest, target) not in targets and (found := view.find_replica_volumes(target, guest)):
                 problem = f"{target} already has {', '.join(found)}. The job may fail on that data, or delete it"
                 hint = volumes.advise_freeing(
@@ -447,7 +448,7 @@ class ReplicationJob(Resource):
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         if "target" in form:
-            form = {**form, "target": _choose_new_target(api, change.key, str(form["target"]))}
+            form = {**form, "target": choose_new_target(api, change.key, str(form["target"]))}
         super().create(api, change, form)
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
@@ -469,11 +470,11 @@ def _find_home(view: ClusterView, vmid: str) -> str:
     return view.guests[vmid].node if vmid in view.guests else ""
 
 
-def _choose_new_target(api: Api, job: str, target: str) -> str:
-    """Return where a new job leads. If its guest has moved to the target, that is the node on which the run declares it."""
-    vmid, declared = guest_of(job), ""
-    for part in api.forecast.parts if getattr(api, "forecast", None) else ():
-        for resource, items in part.listings:
-            if isinstance(resource, Guest):
-                declared = next((str(item.values.get("node") or "") for item in items if item.key == vmid), declared)
-    return declared if declared and _find_home(ClusterView(api), vmid) == target else target
+def _check_guests(api: Api, changes: Sequence[Any], targets: Mapping[str, str]) -> Iterator[Finding]:
+    """C(targets): those that the new jobs get, by ID."""
+    forecast = api.forecast or Forecast()
+    state = LiveState(api, forecast, LiveItems(api, forecast).items)
+    for change in changes:
+        job = PlannedJob(change.key, targets[change.key], not change.to_set.get("disable"), change.where)
+        if picture := state.find_picture(guest_of(change.key)):
+            yield from check_picture(state.view, replace(picture, jobs=[job]))

@@ -9,16 +9,17 @@ from __future__ import annotations
 from ..api.connection import Api
 from ..core.parsers import MIB
 from ..guests.options import parse_options
-from ..view.answers import Planned
+from ..guests.storages import FreeSpace
+from ..view.answers import Planned, Row
 from . import in_use
 from .cluster import Guest
 
 
 def read_planned(api: Api) -> Planned:
     return Planned(
-        storages=_list_expected(api, "storage"),
+        storages=_list_planned_storages(api),
         snippets=_list_expected(api, "snippet"),
-        vnets=_list_expected(api, "VNet"),
+        vnets=api.forecast.vnets if api.forecast else {},
         mappings=_list_expected(api, "hardware mapping"),
         pools=_list_planned_pools(api),
         guests=api.expected(Guest),
@@ -26,12 +27,36 @@ def read_planned(api: Api) -> Planned:
         memory=_list_planned_memory(api),
         interfaces=api.forecast.interfaces if api.forecast else {},
         joining=api.forecast.joining if api.forecast else {},
+        links=api.forecast.links if api.forecast else {},
+        taken_space=_share_space(api),
     )
 
 
 def _list_expected(api: Api, name: str) -> set[str]:
     """By the name of a resource, because its definition imports this file."""
     return {key for resource, key in api.planned if getattr(resource, "name", "") == name}
+
+
+def _share_space(api: Api) -> tuple[FreeSpace, FreeSpace] | None:
+    """In a real run, the storages show what earlier modules have taken."""
+    if not (api.forecast and api.only_compares):
+        return None
+    taken: tuple[FreeSpace, FreeSpace] = api.forecast.taken_space or (FreeSpace(), FreeSpace())
+    api.forecast.taken_space = taken
+    return taken
+
+
+def _list_planned_storages(api: Api) -> dict[str, Row]:
+    """Return them as the API would."""
+    rows: dict[str, Row] = {name: {} for name in _list_expected(api, "storage")}
+    for resource, items in api.forecast.items.items() if api.forecast and rows else ():
+        for name in rows.keys() & items.keys() if resource.name == "storage" else ():
+            variant = resource.variants.get(items[name].get("type"))
+            row = dict(variant.implied) if variant else {}
+            for option, value in items[name].items():
+                row[option.replace("_", "-")] = ",".join(map(str, value)) if isinstance(value, list) else value
+            rows[name] = row
+    return rows
 
 
 def _list_planned_memory(api: Api) -> dict[str, tuple[str, int]]:

@@ -13,6 +13,7 @@ from .firewall.guest_run import GuestFirewallModule
 from .guests.image_files.run import ImageModule
 from .guests.run import GuestModule
 from .ha.expansion import Expansion
+from .ha.run import HaModule
 from .retention_run import RetentionModule
 from .sdn.run import SdnModule
 from .storage_run import StorageModule
@@ -22,6 +23,7 @@ __all__ = [
     "Expansion",
     "GuestFirewallModule",
     "GuestModule",
+    "HaModule",
     "ImageModule",
     "PoolModule",
     "RealmModule",

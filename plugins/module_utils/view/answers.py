@@ -12,6 +12,7 @@ from functools import cached_property
 from typing import TypeVar
 
 from ..api.connection import Api
+from ..guests.storages import FreeSpace
 from ..guests.values import get_text
 from ..node.machine import Machine
 
@@ -23,10 +24,12 @@ _View = TypeVar("_View", bound="Answers")
 class Planned:
     """What earlier modules of the same run would create or change in check mode, and the guests that any of them removes."""
 
-    storages: Collection[str] = ()
+    # each with the settings that it gets
+    storages: Mapping[str, Row] = field(default_factory=dict)
     images: Collection[str] = ()
     snippets: Collection[str] = ()
-    vnets: Collection[str] = ()
+    # each with the nodes to which its zone is limited
+    vnets: Mapping[str, Collection[str]] = field(default_factory=dict)
     mappings: Collection[str] = ()
     pools: Collection[str] = ()
     guests: Collection[str] = ()
@@ -37,6 +40,10 @@ class Planned:
     interfaces: Mapping[str, Mapping[str, Row]] = field(default_factory=dict)
     # the nodes that join the cluster, each with its memory
     joining: Mapping[str, int] = field(default_factory=dict)
+    # by node that joins, the interfaces that it has now
+    links: Mapping[str, Collection[str]] = field(default_factory=dict)
+    # what their volumes take at least, and at most
+    taken_space: tuple[FreeSpace, FreeSpace] | None = None
 
 
 class Answers:

@@ -40,7 +40,7 @@ VITAL = ("bridge", "VLAN", "CPU")
 class Obstacle:
     """C(is_certain): the guest would not start there, or a running one would be harmed. C(kind): its key in C(CHECKS).
 
-    C(is_known) is false if the node has not answered.
+    C(is_known) is false if the node has not answered. C(name): that of the storage, bridge, mapping or snippet that it lacks.
     """
 
     text: str
@@ -48,6 +48,7 @@ class Obstacle:
     is_certain: bool = True
     kind: str = ""
     is_known: bool = True
+    name: str = ""
 
     def as_finding(self, path: str = "") -> Finding:
         return Finding(path, self.text, self.hint, warning=not self.is_certain)
@@ -104,11 +105,16 @@ def _check_maintenance(view: ClusterView, _needs: Needs, node: str) -> Iterator[
 def _check_storages(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
     for name in sorted(needs.storages):
         storage = view.get_settled_storage(name)
-        if not storage.is_enabled_on(node):
-            yield Obstacle(f"storage {name} is not available on {node}")
+        if storage.is_disabled:
+            yield Obstacle(f"storage {name} is disabled", name=name)
+        elif not storage.is_defined_for(node):
+            yield Obstacle(f"storage {name} is not available on {node}", name=name)
+        elif name in view.planned.storages:
+            continue
         elif view.is_only_elsewhere(node, name) or _lacks(view, needs, node, partial(view.has_storage, name=name)):
             gets_volumes = storage.is_local or all(disk.storage != name for disk in needs.disks)
-            yield Obstacle(f"storage {name} is not active on {node}", INACTIVE_HINT, needs.starts or gets_volumes)
+            text = f"storage {name} is not active on {node}"
+            yield Obstacle(text, INACTIVE_HINT, needs.starts or gets_volumes, name=name)
 
 
 def _check_space(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
@@ -145,16 +151,21 @@ def _lacks(view: ClusterView, needs: Needs, node: str, has_it: Callable[[str], b
 
 
 def _has_bridge(view: ClusterView, bridge: str, node: str) -> bool:
-    if bridge in view.planned.interfaces.get(node, ()) or bridge in view.planned.vnets:
+    if bridge in view.planned.interfaces.get(node, ()):
         return True
+    if bridge in view.planned.vnets:
+        return node in (view.planned.vnets[bridge] or [node])
     if node in view.planned.joining:
-        # it gets the VNets, and has what its installer has created
-        return not any(bridge in declared for declared in view.planned.interfaces.values())
+        # it keeps what its installer has created, and gets the VNets
+        members = view.read_bridges(view.api.client.node)
+        if node in view.planned.links:
+            return bridge in view.planned.links[node] or members.get(bridge, {}).get("type") == "vnet"
+        return bridge in members and not any(bridge in declared for declared in view.planned.interfaces.values())
     return bridge in view.read_bridges(node)
 
 
 def lacking_bridge(node: str, bridge: str) -> Obstacle:
-    return Obstacle(f"{node} lacks the bridge {bridge}", kind="bridge")
+    return Obstacle(f"{node} lacks the bridge {bridge}", kind="bridge", name=bridge)
 
 
 def _check_bridges(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
@@ -206,7 +217,7 @@ def _has_mapping(view: ClusterView, device: Passthrough, node: str) -> bool:
 def _check_mappings(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
     for device in needs.devices:
         if device.mapping and _lacks(view, needs, node, partial(_has_mapping, view, device)):
-            yield Obstacle(f"{node} lacks the mapping {device.mapping}", is_certain=needs.starts)
+            yield Obstacle(f"{node} lacks the mapping {device.mapping}", is_certain=needs.starts, name=device.mapping)
 
 
 def _check_devices(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
@@ -237,7 +248,8 @@ def _has_snippet(view: ClusterView, volume: str, node: str) -> bool:
     """Proxmox also reads a snippet from a storage without that content type, but does not list it."""
     storage = view.get_settled_storage(find_storage(volume))
     is_planned = f"{storage.name} {volume.rpartition('/')[2]}" in view.planned.snippets
-    if is_planned or "snippets" not in storage.content or node in view.planned.joining:
+    is_listed = "snippets" in view.get_storage(storage.name).content and storage.name not in view.planned.storages
+    if is_planned or not is_listed or node in view.planned.joining:
         return True
     if not storage.is_enabled_on(node):
         return False
@@ -250,7 +262,7 @@ def _check_snippets(view: ClusterView, needs: Needs, node: str) -> Iterator[Obst
     for volume in needs.snippets:
         if _lacks(view, needs, node, partial(_has_snippet, view, volume)):
             is_read = volume == needs.hook_script or not needs.is_live
-            yield Obstacle(f"{node} lacks the snippet {volume}", is_certain=needs.starts and is_read)
+            yield Obstacle(f"{node} lacks the snippet {volume}", is_certain=needs.starts and is_read, name=volume)
 
 
 def _check_cpu(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:

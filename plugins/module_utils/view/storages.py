@@ -38,7 +38,7 @@ class StorageView(NodeView):
     @cached_property
     def taken_space(self) -> tuple[FreeSpace, FreeSpace]:
         """What the guests that this run has placed so far take at least, and at most."""
-        return FreeSpace(), FreeSpace()
+        return self.planned.taken_space or (FreeSpace(), FreeSpace())
 
     def get_storage(self, name: str) -> Storage:
         return self.storages.get(name) or Storage(name)
@@ -48,9 +48,9 @@ class StorageView(NodeView):
         return [one for one in self.storages.values() if one.type in types and not one.settings.get("monhost")]
 
     def get_settled_storage(self, name: str) -> Storage:
-        """A storage that the same run has yet to create or change counts as unknown."""
+        """Return a storage as the earlier modules of the same run leave it."""
         if name in self.planned.storages:
-            return Storage(name)
+            return Storage(name, self.planned.storages[name])
         return self.get_storage(name)
 
     def read_storages_on(self, node: str, content: str | None = None) -> dict[str, NodeStorage]:
@@ -117,7 +117,7 @@ class StorageView(NodeView):
     def lacks_local_volume(self, node: str, volume: str) -> bool:
         """Shared storages are not listed, which may take long. A storage that does not answer, or a token, tells nothing."""
         storage, parsed = self.get_settled_storage(find_storage(volume)), VolumeId.parse(volume)
-        if not (parsed and storage.is_local) or "!" in self.api.user:
+        if not (parsed and storage.is_local) or "!" in self.api.user or storage.name in self.planned.storages:
             return False
         try:
             return not self.lists_volume(node, volume)

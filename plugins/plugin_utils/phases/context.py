@@ -44,6 +44,9 @@ class Run:
         self.planning = self.current = self.idle = self.keeps_readings = False
         # whether none of the steps from one to another has to run
         self.settled: Callable[[str, str], bool] = lambda _first, _last: False
+        # by VMID, the nodes that the plan has shown for new guests, and whether somebody has approved them
+        self.planned_nodes: Mapping[str, str] = {}
+        self.are_nodes_approved = False
         self.own = Host(self, str(variables.get("inventory_hostname", "localhost")), variables)
         self._hosts = {self.own.name: self.own}
 

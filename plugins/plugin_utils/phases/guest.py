@@ -234,6 +234,7 @@ def modules(host: Host) -> Data:
         workers="pve_guest_workers",
     )
     how |= _skipping(host) | _rebuilding(host) | ignored_volumes(host) | ignored_backups(host) | _limited_state(host)
+    how |= _planned_nodes(host)
     guests = {
         kind: {
             "config": _with_ha(host, [*found.first[kind], *_limit(host).among(listed_as(host, kind))]),
@@ -249,6 +250,12 @@ def modules(host: Host) -> Data:
             # overridden would take every guest for unlisted
             guests[kind]["state"] = "merged"
     return {**_files(host, found), **guests, **_firewalls(host, found.first)}
+
+
+def _planned_nodes(host: Host) -> dict[str, object]:
+    if not host.run.planned_nodes:
+        return {}
+    return {"planned_nodes": dict(host.run.planned_nodes), "require_planned_nodes": host.run.are_nodes_approved}
 
 
 def _written_as(found: Stages, kind: str) -> Data:
@@ -381,6 +388,7 @@ def finish(host: Host) -> Work:
             | _rebuilding(host)
             | ignored_volumes(host)
             | ignored_backups(host)
+            | _planned_nodes(host)
         )
         guests = {
             kind: {"config": _with_ha(host, late[kind]), **_written_as(items(host), kind), **how} for kind in KINDS

@@ -10,7 +10,7 @@ import json
 from collections.abc import Sequence
 from pathlib import Path
 
-from ...module_utils.core.errors import InputError
+from ...module_utils.core.errors import InputError, ProxmoxError
 from ...module_utils.core.url_secrets import mask_values
 from ..hooks import journal
 from ..phases import guest, guest_system, inner_servers, server_guest
@@ -19,7 +19,7 @@ from ..phases.registry import STEPS
 from ..validation import handover
 from . import artifacts, former, mismatch
 from .approval_rules import GUEST_SYSTEM, RULES, SERVER_GUEST, SET_UP, ApprovedPlan
-from .lines import FORMAT, Line, complete
+from .lines import FORMAT, Line, complete, list_nodes
 from .page import page
 
 VARIABLE = "pve_plan_approved"
@@ -35,6 +35,16 @@ def required(host: Host) -> bool:
 def beyond(host: Host, lines: Sequence[Line]) -> list[Line]:
     """Return the lines that the approved plan of this run does not allow."""
     return unapproved(lines, [one for one in _read(host, lines) if not _outdated(host, one)])
+
+
+def read_nodes(host: Host) -> dict[str, str]:
+    """Return the approved nodes of new guests by VMID. A plan that cannot be read is reported with the comparison."""
+    if not required(host) or host.run.variables.get("__pve_planning"):
+        return {}
+    try:
+        return list_nodes(_read(host, ()))
+    except ProxmoxError:
+        return {}
 
 
 def refusal(host: Host, lines: Sequence[Line]) -> list[str]:

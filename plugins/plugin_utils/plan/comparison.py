@@ -193,6 +193,8 @@ def describe(host: Host, *, only_hooks: bool = False) -> tuple[list[Line], list[
     run.planning = run.check_mode = True
     run.only = [tag for tag in resources.OF_CLUSTER if tag in tags]
     first = None if kinds == ["guests"] else _first(run)
+    if host is first:
+        run.planned_nodes, run.are_nodes_approved = approval.read_nodes(host), True
     lines: list[Line] = []
     entries: list[Data] = []
     for step in registry.STEPS.values():
@@ -243,6 +245,8 @@ def _describe_nodes(run: Run) -> dict[str, Data]:
                 name: {key: row[key] for key in _OF_VLANS if key in row} for name, row in interfaces.items()
             },
         }
+        if host.seen.get("interfaces") and not host.seen.get("cluster", {}).get("member"):
+            nodes[str(host.values["pve_host_name"])]["links"] = host.seen["interfaces"]
     return nodes
 
 

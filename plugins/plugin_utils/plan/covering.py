@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ...module_utils.core.changes import HIDDEN
+from ...module_utils.core.effects import INTERRUPTS, MOVES_DATA
 from ...module_utils.resources.guests.options.notes import is_marked, remove_marks
 from ..phases.registry import STEPS
 from .lines import Line
@@ -25,6 +26,8 @@ def covers(approved: Line, now: Line) -> bool:
         # a remark, or a line of an earlier release, has only its text
         return approved["change"] == now["change"]
     if approved["name"] != now["name"]:
+        return False
+    if "node" in approved and now.get("node", approved["node"]) != approved["node"]:
         return False
     if approved["action"] in _CREATING and now["action"] == "update":
         return _completes_creation(approved, now)
@@ -47,7 +50,11 @@ def _is_same_target(approved: Line, now: Line) -> bool:
 
 
 def _adds_effects(approved: Line, now: Line) -> bool:
-    return not set(now["effects"]) <= set(approved["effects"])
+    """The plan of a release before 0.8.0 names no migrations by HA, and covers those that its settings cause."""
+    effects, migrated = set(now["effects"]), set(now.get("migrates", ()))
+    if migrated and "migrates" not in approved:
+        effects -= {MOVES_DATA, INTERRUPTS}
+    return not (effects <= set(approved["effects"]) and migrated <= set(approved.get("migrates", migrated)))
 
 
 def _is_of_another_module(approved: Line, now: Line) -> bool:

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Literal, NotRequired, TypedDict, cast
 
 from ...module_utils.core.effects import Change
@@ -44,6 +44,8 @@ class Line(TypedDict):
     old: dict[str, object]
     new: dict[str, object]
     effects: list[str]
+    node: NotRequired[str]
+    migrates: NotRequired[list[str]]
     summary: NotRequired[str]
     parts: NotRequired[list[Part]]
 
@@ -57,6 +59,11 @@ def remark(step: Step, host: str, text: str, kind: Kind, action: str = "") -> Li
     found = line(step, host, Change("", text.removeprefix(f"{host}: ")), kind)
     found["action"] = action
     return found
+
+
+def list_nodes(lines: Iterable[Mapping[str, object]]) -> dict[str, str]:
+    """Return the nodes of the new guests by VMID. The plan of a release before 0.8.0 has none."""
+    return {str(one["subject"]).rpartition(" ")[2]: str(one["node"]) for one in lines if one.get("node")}
 
 
 def complete(one: Mapping[str, object]) -> Line:

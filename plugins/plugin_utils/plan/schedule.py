@@ -13,6 +13,7 @@ from ..phases.context import Data, Run
 from ..phases.model import Phase, Step
 from ..phases.registry import POSITION, STEPS
 from ..phases.resources import RECORDS
+from .lines import list_nodes
 
 PLAN = "__pve_plan"
 # Set by site.yml for its plays. Elsewhere, a plan may be outdated, or made from other values.
@@ -54,6 +55,10 @@ class Schedule:
         """Whether node_info would answer after the run as it did before, so that no node has to be read again."""
         changes_reader = any(one.get("subject") == _READER for one in self._lines)
         return self.known and self._work.keys() <= _UNSEEN_WORK and not changes_reader
+
+    @property
+    def nodes(self) -> dict[str, str]:
+        return list_nodes(self._lines)
 
     def lists(self, host: str, text: str) -> bool:
         return any((one["host"], one["change"]) == (host, text) for one in (*self._lines, *self._previewed))

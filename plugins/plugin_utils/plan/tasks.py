@@ -59,6 +59,7 @@ def task(run: Run, name: str) -> Task:
     step, schedule = steps[name], Schedule(run)
     run.current, run.idle, run.settled = schedule.current(step), schedule.idle, schedule.settled
     run.keeps_readings = schedule.keeps_readings
+    run.planned_nodes, run.are_nodes_approved = schedule.nodes, schedule.approved
     if _is_left_out(run, step.phase) or schedule.skips_hooks(step):
         return Task(step, [], [], [])
     work = step.work(run.own)

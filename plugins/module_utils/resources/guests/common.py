@@ -64,6 +64,20 @@ class ManagedGuest(GuestDefinition):
             "type": "dict",
             "version_added": "0.5.0",
         },
+        "planned_nodes": {
+            "description": (
+                "By VMID, the node that a plan has shown for a new guest without O(config[].node). The guest goes there,"
+                " whatever the load, unless that node no longer suits it. The role C(pve_guest) sets it."
+            ),
+            "type": "dict",
+            "version_added": "0.8.0",
+        },
+        "require_planned_nodes": {
+            "description": "Refuse a guest whose node in O(planned_nodes) no longer suits it, instead of choosing another one.",
+            "type": "bool",
+            "default": False,
+            "version_added": "0.8.0",
+        },
         "allow_rebuild": {
             "description": "Guests whose data O(config[].rebuild) may destroy, each by VMID and name, such as V(110 web).",
             "type": "list",

@@ -175,6 +175,13 @@ class Migration:
         for obstacle in self.obstacles:
             yield self._describe(obstacle)
         yield from self._check_addresses()
+        yield from self._check_transfer()
+
+    def check_transfer(self) -> list[Finding]:
+        """Return what the guest itself, its volumes and its jobs have against it, whatever HA's present rules say."""
+        return list(self._check_transfer(with_rules=False))
+
+    def _check_transfer(self, *, with_rules: bool = True) -> Iterator[Finding]:
         if not self.holds:
             yield from self._check_job()
         if identity.uid(self.config.settings):
@@ -183,7 +190,7 @@ class Migration:
         if self.guest.kind is CONTAINER:
             yield from self._check_container()
             yield from transfer.of_container()
-            yield from self.check_rules() if self.status.is_managed else ()
+            yield from self.check_rules() if with_rules and self.status.is_managed else ()
             return
         try:
             yield from self._check_vm()
@@ -191,7 +198,7 @@ class Migration:
             yield Finding("", error.reason)
             return
         yield from transfer.of_vm(self._local_disks)
-        yield from self.check_rules()
+        yield from self.check_rules() if with_rules else ()
 
     def _check_addresses(self) -> Iterator[Finding]:
         is_replicated = self.target in self.view.list_job_targets(self.guest.vmid)

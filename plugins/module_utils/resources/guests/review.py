@@ -20,6 +20,9 @@ from ...guests.options import parse_options
 from ...view.cluster import ClusterView
 from ..access.pool_losses import PoolLosses
 from ..backups import guards
+from ..relations.feasibility import check_picture
+from ..relations.picture import Picture
+from ..replication import outlook
 from ..replication.copies import refuse_failing_jobs
 from ..replication.removal import ReplicaRemoval
 from .checks import (
@@ -37,7 +40,6 @@ from .checks import (
     removal,
     settings,
     sources,
-    start,
     storage_names,
     stray_volumes,
     unused_options,
@@ -46,7 +48,8 @@ from .checks import (
 from .options.cloud_init import PASSWORD
 from .planning import arm, effects, prediction
 from .planning.nodes import choose_nodes
-from .planning.plan import GuestPlan, plan_change
+from .planning.picture import draw_picture
+from .planning.plan import CloneSource, GuestPlan, plan_change
 from .planning.request import GuestRequest
 from .reading.settings import GuestState
 
@@ -59,7 +62,7 @@ GUEST_CHECKS: Mapping[GuestKind, Sequence[Check]] = {
         cloud_init.check_cloud_init,
         boot_order.check_boot_order,
         hardware.check_hardware,
-        start.check_devices,
+        hardware.check_devices,
         hardware.check_host_tunnel,
     ),
     CONTAINER: (unused_options.check_unused_options,),
@@ -96,9 +99,13 @@ class Review:
         self._rebuilt = rebuilt
         self._items: dict[str, Wanted] = {}
         self._whole_guests: dict[str, GuestPlan] = {}
+        self._sources: dict[str, CloneSource | None] = {}
+        # the clones that have no way to their node
+        self._impossible: set[str] = set()
         self.predecessors = guards.Predecessors()
         self.changes: dict[str, Change] = {}
         self.plans: dict[str, GuestPlan] = {}
+        self.pictures: dict[str, Picture] = {}
 
     def review_existing_guests(self, items: Sequence[Wanted], present: Mapping[str, Present]) -> Iterator[Finding]:
         self._items = {item.key: item for item in items if not self._definition.gone(item.values)}
@@ -132,7 +139,7 @@ class Review:
         yield from self._review_removals()
         if self._list_new():
             yield from self._review_creations(settled)
-        yield from _run_checks([storage_names.check_storages_of_node], self._list_staying(), self._view)
+        yield from self._review_pictures()
         if self._list_staying():
             yield from addresses.check_addresses(list(self._whole_guests.values()), self._view, self._list_removed())
         yield from self._review_for_kind()
@@ -163,7 +170,7 @@ class Review:
         if replicated:
             for finding in refuse_failing_jobs(self._view, self._view.list_jobs(plan.vmid), replicated):
                 yield finding.inside("move_volumes").inside(plan.where)
-        yield from _run_checks([settings.check_unreadable_slots, start.check_start], [plan], self._view)
+        yield from settings.check_unreadable_slots(plan, self._view)
 
     def _review_pools(self) -> Iterator[Finding]:
         yield from _run_checks([settings.check_pool], self.plans.values(), self._view)
@@ -204,7 +211,11 @@ class Review:
         for plan in self._list_new():
             if plan.wanted.clone:
                 plan = prediction.add_clone_source(self._definition, plan, self.changes, view)
-                yield from clones.check_clone(plan, view, removed)
+                self._sources[plan.vmid] = plan.source
+                findings = list(clones.check_clone(plan, view, removed))
+                if not all(finding.warning for finding in findings):
+                    self._impossible.add(plan.vmid)
+                yield from findings
         yield from self._review_predictions()
         new = self._list_new()
         yield from _run_checks([new_guests.check_vmid_range], new, view)
@@ -215,7 +226,6 @@ class Review:
             whole = self._whole_guests.get(plan.vmid, plan)
             if plan.vmid not in self._rebuilt:
                 yield from stray_volumes.check_stray_volumes(whole, view, self._request.ignore_volumes)
-            yield from new_guests.check_node(whole, view)
             yield from clones.check_source_name(plan, view, list(settled.values()))
             yield from clones.check_source_vmid(plan, view, new_vmids)
             yield from new_guests.check_files(plan, view)
@@ -234,7 +244,7 @@ class Review:
             yield refusal
 
     def _place_new_guests(self, settled: Mapping[str, Wanted]) -> Iterator[Finding]:
-        choice = choose_nodes(self._list_new(), self._view)
+        choice = choose_nodes(self._list_new(), self._view, self._request)
         yield from choice.findings
         for plan in self._list_new():
             change, node = self.changes[plan.vmid], choice.nodes.get(plan.vmid)
@@ -258,6 +268,25 @@ class Review:
             if new.plan and new.plan.wanted.clone:
                 yield from storage_names.check_added_volumes(new.plan, self._view)
             yield from new.refusals
+
+    def _review_pictures(self) -> Iterator[Finding]:
+        for plan in self._list_staying():
+            whole = self._whole_guests.get(plan.vmid, plan)
+            if plan.vmid in self._impossible:
+                continue
+            if plan.is_new:
+                node = plan.wanted.node or whole.after.node
+                wanted, after = replace(whole.wanted, node=plan.wanted.node), replace(whole.after, node=node)
+                plan = replace(whole, wanted=wanted, after=after, source=self._sources.get(plan.vmid))
+            else:
+                plan = replace(plan, written=whole.written)
+            picture = self.pictures[plan.vmid] = draw_picture(plan, self._view)
+            has_replicas = bool(picture.allocations) and not plan.is_new
+            jobs = list(outlook.list_jobs(self._view, plan.vmid, with_existing=has_replicas))
+            if plan.vmid in self._rebuilt:
+                # it also gets the space of its old volumes (rebuild/new_volumes.py)
+                picture = replace(picture, allocations=())
+            yield from check_picture(self._view, replace(picture, jobs=jobs))
 
     def _review_for_kind(self) -> Iterator[Finding]:
         # a batch belongs to a run of the roles, which grant the ranges themselves

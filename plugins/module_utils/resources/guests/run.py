@@ -217,6 +217,8 @@ class GuestRun(ManyAtOnce):
         if not self.module.check_mode and all(finding.warning for finding in findings):
             findings += self._rebuilds.find_rejected_settings()
         judge(self.module, findings)
+        if self.api.forecast and self.module.check_mode:
+            self.api.forecast.pictures.update(self._review.pictures)
         return changes
 
     # -- apply

@@ -21,6 +21,7 @@ from ..relations.cluster_state import LiveState
 from ..relations.state import LiveItems
 from ..run import version_of
 from . import placement
+from .moves import read_rule
 from .objects import HaGroup, HaRule
 from .pins import Pins, make_entry, select_pins
 
@@ -28,6 +29,7 @@ from .pins import Pins, make_entry, select_pins
 class Expansion(NamedTuple):
     modules: dict[str, placement.Options]
     notes: list[str]
+    warnings: list[str]
 
     @classmethod
     def of(cls, given: Mapping[str, Any], api: Api) -> Expansion:
@@ -36,11 +38,30 @@ class Expansion(NamedTuple):
         given = {**given, "guests": _with_stopped_states(given, client)}
         # this also refuses what is wrong with the lists themselves
         modules = placement.options(given, rules=rules)
+        warnings = []
         if modules and client.installed:
             pins = _choose_pins(given, api, rules, modules)
             leaving = _in_absent_groups([*(given["placement"] or ()), *pins], client) if rules is None else set()
             modules = placement.options(given, rules=rules, leaving=leaving, pins=pins)
-        return cls(modules, placement.notes(given["placement"] or (), rules or ()))
+            if rules is None:
+                warnings = list(_warn_of_failback(given["guests"] or (), modules, api))
+        return cls(modules, placement.notes(given["placement"] or (), rules or ()), warnings)
+
+
+def _warn_of_failback(
+    guests: Sequence[Mapping[str, Any]], modules: Mapping[str, placement.Options], api: Api
+) -> Iterator[str]:
+    """A guest gets no group of its own while nothing tells where it can run."""
+    items = {item["sid"]: item for item in modules["ha_resource"]["config"]}
+    for guest in guests:
+        sid = guest["sid"]
+        if guest.get("failback") is not False or guest.get("state") == "absent" or items[sid].get("group"):
+            continue
+        if "group" in items[sid] or not ClusterView(api).ha_resources.get(sid, {}).get("group"):
+            reason = (
+                "before Proxmox VE 9, it is a setting of a group, and the guest gets none while its nodes are unknown"
+            )
+            yield f"pve_ha_guests[{sid}].failback: has no effect, because {reason}."
 
 
 def _existing_rules(client: Client) -> dict[str, Row] | None:
@@ -83,18 +104,11 @@ def _choose_pins(
     return [entry for entry in pins.list_entries(existing, released) if entry["name"] not in names]
 
 
-def _read_item(item: Mapping[str, Any], guests: Sequence[str]) -> Rule:
-    strict = item.get("strict") or item.get("restricted")
-    return Rule.read(
-        "", {**item, "resources": ",".join(guests), "nodes": ",".join(item.get("nodes", ())), "strict": strict}
-    )
-
-
 def _list_own_groups(modules: Mapping[str, placement.Options]) -> Iterator[Rule]:
     for group in modules["ha_group"]["config"]:
         if group.get("state") != "absent":
             guests = [one["sid"] for one in modules["ha_resource"]["config"] if one.get("group") == group["group"]]
-            yield _read_item(group, guests)
+            yield read_rule(group, guests)
 
 
 def _list_own_rules(api: Api, options: placement.Options, existing: Mapping[str, Row]) -> Iterator[Rule]:
@@ -105,7 +119,7 @@ def _list_own_rules(api: Api, options: placement.Options, existing: Mapping[str,
     if api.memory and wanted:
         wanted = deepcopy(api.memory).keep_members(HaRule(), options["state"], wanted, present, lambda _text: None)
     for item in wanted:
-        yield _read_item(items[item.key], item.values["resources"])
+        yield read_rule(items[item.key], item.values["resources"])
 
 
 def _list_other_rules(

@@ -69,7 +69,18 @@ _NODES: dict[str, Any] = {
 }
 
 
-class _OnNodes(Resource):
+class _OfHa(Resource):
+    runner = "resources.ha.run.HaModule"
+
+    def summary(self, change: Any) -> str:
+        """The note of a change has the migrations that it causes (run.py)."""
+        return "; ".join(filter(None, [self._describe(change), change.note]))
+
+    def _describe(self, change: Any) -> str:
+        return super().summary(change)
+
+
+class _OnNodes(_OfHa):
     """What names nodes with priorities. HA needs them at once, so that a node that joins later is an error."""
 
     def references(self, item: Item) -> Iterator[Reference]:
@@ -137,7 +148,7 @@ class HaGroup(_OnNodes):
         return recovery_holds.settings(self, api, items)
 
 
-class HaResource(Resource):
+class HaResource(_OfHa):
     name = "HA resource"
     plural = "HA resources"
     module = "ha_resource"
@@ -318,7 +329,7 @@ class HaRule(_OnNodes):
     since = (9, 0)
     instead = "ha_group"
 
-    def summary(self, change: Any) -> str:
+    def _describe(self, change: Any) -> str:
         if change.action != "create":
             return ""
         rule = outcome(self, change)[1]

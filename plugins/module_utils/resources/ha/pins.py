@@ -24,7 +24,7 @@ from ..relations.failover import Lacks, find_lacks
 Entry = dict[str, Any]
 _COMMENT = "Set by baremetal.proxmox: the nodes with this guest's disks and networks"
 # The node that has the guest's configuration may not be the one with its disks
-_IN_DOUBT = (*MOVING, "fence", "recovery", "error")
+IN_DOUBT = (*MOVING, "fence", "recovery", "error")
 
 
 class Rules:
@@ -44,6 +44,15 @@ class Rules:
                 if current in rule.guests:
                     found += rule.guests.difference(found)
         return sorted(found)
+
+    def list_opponents(self, sid: str) -> set[str]:
+        """A rule that keeps guests apart extends to the bundle on either side, but not to both at once."""
+        found: set[str] = set()
+        own = set(self.list_bundle(sid))
+        for rule in self._apart:
+            for other in rule.guests - own if rule.guests & own else ():
+                found.update(self.list_bundle(other) if sid in rule.guests else [other])
+        return found
 
     def find_located(self, sid: str) -> Rule | None:
         return next((self._located[one] for one in self.list_bundle(sid) if one in self._located), None)
@@ -119,7 +128,7 @@ class Pins:
 
     def _is_in_doubt(self, sid: str) -> bool:
         """Return whether HA is moving the guest, or has lost it. That costs a call, so it is the last question."""
-        return self._view.ha_status.services.get(sid, HaService()).state in _IN_DOUBT
+        return self._view.ha_status.services.get(sid, HaService()).state in IN_DOUBT
 
     def _find_lacks(self, sid: str) -> Lacks | None:
         """Return None while nothing tells where the guest can run."""

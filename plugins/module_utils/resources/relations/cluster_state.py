@@ -15,12 +15,16 @@ from typing import Any, NamedTuple, Protocol, TypeVar
 from ...api.connection import Api
 from ...core.errors import ApiError, ProxmoxError
 from ...core.resource import Item, Resource
+from ...guests.config import Section
 from ...guests.guest import VM
 from ...guests.needs import Needs
+from ...guests.options import parse_options
 from ...view.cluster import ClusterView
 from ...view.fit import CHECKS, Obstacle, list_obstacles
 from ...view.replication import Job
 from ..planned import read_planned
+from .equipment import Equipment
+from .picture import Picture
 
 # How long a run waits for a node that it only asks for the sake of a warning
 _PATIENCE = 5.0
@@ -70,49 +74,80 @@ class State(Protocol):
         """Return the PCI devices of a node by address, or None if they are unknown."""
 
 
+def find_equipment(state: State, vmid: str) -> Equipment | None:
+    if isinstance(state, LiveState) and vmid in state.pictures:
+        return state.pictures[vmid].equipment
+    known = state.guest(vmid)
+    if known is None:
+        return None
+    return Equipment(parse_options(known.values) if known.is_item else Section.from_answer(known.values))
+
+
 class LiveState:
     pins_guests = False
 
     def __init__(self, api: Api, forecast: Any, items: Callable[[type[Resource]], Mapping[str, Item]]) -> None:
         self._api, self._forecast, self.items = api, forecast, items
-        self._view = ClusterView(api, planned=read_planned(api))
-        self._silent: set[str] = set()
+        self.view = ClusterView(api, planned=read_planned(api))
+        self.pictures: Mapping[str, Picture] = forecast.pictures
+        self._silent: set[str] = forecast.silent
 
     def nodes(self) -> set[str]:
-        return {*self._view.nodes, *self._forecast.joining}
+        return {*self.view.nodes, *self._forecast.joining}
 
     def guest(self, vmid: str) -> KnownGuest | None:
         if vmid in self._forecast.guests:
             return KnownGuest(self._forecast.guests[vmid], is_item=True)
-        guest = self._view.guests.get(vmid)
-        config = guest and self._ask_node(guest.node, partial(self._view.read_config, guest))
+        config = self._find_config(vmid)
         return KnownGuest(config.settings, is_item=False) if config else None
 
+    def find_picture(self, vmid: str, *, with_power: bool = False) -> Picture | None:
+        """Return a guest as the earlier modules leave it, or None if that is unknown. Its power state costs a call."""
+        if vmid in self.pictures:
+            return self.pictures[vmid].settle()
+        config = self._find_config(vmid, current=None if with_power else True)
+        if config is None:
+            return None
+        guest = self.view.guests[vmid]
+        if not with_power:
+            return Picture.of_config(guest, config)
+        status = self._ask_node(guest.node, partial(self.view.read_status, guest))
+        return Picture.of_config(guest, config, runs=status.is_running) if status else None
+
+    def _find_config(self, vmid: str, *, current: bool | None = None) -> Section | None:
+        guest = self.view.guests.get(vmid)
+        if guest is None or vmid in self._forecast.unreadable:
+            return None
+        config = self._ask_node(guest.node, partial(self.view.read_config, guest, current=current))
+        if config is None:
+            self._forecast.unreadable.add(vmid)
+        return config
+
     def homes(self, vmid: str) -> set[str]:
-        guest = self._view.guests.get(vmid)
+        guest = self.pictures[vmid].guest if vmid in self.pictures else self.view.guests.get(vmid)
         node = guest.node if guest else self._forecast.guests.get(vmid, {}).get("node")
         return {node} if node else self.nodes()
 
     def interfaces(self, node: str) -> Mapping[str, Item]:
-        rows = self._ask_node(node, partial(self._view.read_interfaces, node)) or {}
+        rows = self._ask_node(node, partial(self.view.read_interfaces, node)) or {}
         return {name: dict(row) for name, row in rows.items() if name not in self._forecast.interfaces.get(node, ())}
 
     def list_obstacles(self, needs: Needs, node: str) -> list[Obstacle]:
-        if guest := self._view.guests.get(needs.guest.vmid):
+        if guest := self.view.guests.get(needs.guest.vmid):
             needs = replace(needs, guest=guest, is_live=guest.kind is VM and guest.status == "running")
-        ask = partial(list_obstacles, self._view, needs, node, _NOT_FOR_FAILOVER)
+        ask = partial(list_obstacles, self.view, needs, node, _NOT_FOR_FAILOVER)
         if node in self._forecast.joining:
             return ask()
         # one failed call then stands for all of its guests
         if any(nic.bridge not in self._forecast.interfaces.get(node, ()) for nic in needs.nics):
-            self._ask_node(node, partial(self._view.read_bridges, node))
+            self._ask_node(node, partial(self.view.read_bridges, node))
         return self._ask_node(node, ask) or []
 
     def find_lacks(self, needs: Needs, node: str) -> list[Obstacle] | None:
         """Return the bridges, VLANs and mappings that the guest's node has, and this one lacks. None if that is unknown."""
         if not (needs.nics or needs.devices):
             return []
-        ask = partial(list_obstacles, self._view, needs, node, CHECKS.keys() - _NETWORK_AND_DEVICES)
+        ask = partial(list_obstacles, self.view, needs, node, CHECKS.keys() - _NETWORK_AND_DEVICES)
         obstacles = ask() if node in self._forecast.joining else self._ask_node(node, ask)
         if obstacles is None or not all(obstacle.is_known for obstacle in obstacles):
             self._silent.add(node)
@@ -120,8 +155,8 @@ class LiveState:
         return [obstacle for obstacle in obstacles if obstacle.is_certain]
 
     def lagging_jobs(self, vmid: str) -> list[Job]:
-        guest, found = self._view.guests.get(vmid), []
-        jobs = self._ask_node(guest.node, partial(self._view.list_jobs_on, guest.node)) if guest else None
+        guest, found = self.view.guests.get(vmid), []
+        jobs = self._ask_node(guest.node, partial(self.view.list_jobs_on, guest.node)) if guest else None
         for job in jobs or ():
             # a batch may have created the job a moment ago
             unproven = not job.synced and not self._forecast.of_batch
@@ -130,11 +165,11 @@ class LiveState:
         return found
 
     def find_pci_devices(self, node: str) -> Mapping[str, Mapping[str, object]] | None:
-        return self._ask_node(node, partial(self._view.read_pci_devices, node))
+        return self._ask_node(node, partial(self.view.read_pci_devices, node))
 
     def _ask_node(self, node: str, question: Callable[[], _Answer]) -> _Answer | None:
         """Return None if the node does not answer, so that the others are still checked."""
-        if node in self._silent or not self._view.is_online(node):
+        if node in self._silent or not self.view.is_online(node):
             return None
         try:
             with self._api.client.limited_to(_PATIENCE):

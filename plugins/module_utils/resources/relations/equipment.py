@@ -13,8 +13,7 @@ from ...guests.config import Section
 from ...guests.devices import CLOUD_INIT_VOLUME, Nic
 from ...guests.guest import Guest, GuestKind
 from ...guests.needs import Needs
-from ...guests.options import GuestOptions, parse_options
-from .cluster_state import State
+from ...guests.options import GuestOptions
 
 
 @dataclass(frozen=True)
@@ -30,15 +29,6 @@ class Volume:
 @dataclass(frozen=True)
 class Equipment:
     guest: GuestOptions | Section
-
-    @classmethod
-    def find(cls, state: State, vmid: str) -> Equipment | None:
-        known = state.guest(vmid)
-        if known is None:
-            return None
-        if known.is_item:
-            return cls(parse_options(known.values))
-        return cls(Section.from_answer(known.values))
 
     def list_needs(self, vmid: str, kind: GuestKind) -> Needs:
         if isinstance(self.guest, Section):

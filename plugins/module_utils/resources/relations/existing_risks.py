@@ -26,8 +26,8 @@ _LOOSE = re.compile(r"#.*|-+log +\S+|\bdc/")
 
 class _StateInFiles(LiveState):
     def guest(self, vmid: str) -> KnownGuest | None:
-        guest = self._view.guests.get(vmid)
-        return KnownGuest(self._view.read_settings(guest).settings, is_item=False) if guest else None
+        guest = self.view.guests.get(vmid)
+        return KnownGuest(self.view.read_settings(guest).settings, is_item=False) if guest else None
 
 
 def read(api: Api) -> dict[str, Any]:

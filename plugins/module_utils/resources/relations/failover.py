@@ -19,7 +19,7 @@ from ...guests.guest import CONTAINER, VM
 from ...guests.needs import Needs
 from ...view.replication import guest_of
 from ..storage import Storage
-from .cluster_state import LiveState, State
+from .cluster_state import LiveState, State, find_equipment
 from .equipment import Equipment, Volume
 
 _RESTRICT = "or restrict the guest to the other nodes (how: pin)"
@@ -113,7 +113,7 @@ class Lacks:
 def find_lacks(state: LiveState, sid: str, jobs: Mapping[str, Item]) -> Lacks | None:
     """Return None if the guest or its node is unknown. Another node may have the same ISO image or path."""
     vmid = sid.partition(":")[2]
-    guest, homes = Equipment.find(state, vmid), state.homes(vmid)
+    guest, homes = find_equipment(state, vmid), state.homes(vmid)
     if guest is None or len(homes) != 1:
         return None
     lacks, targets = Lacks(min(homes)), _list_targets(jobs, vmid)
@@ -141,9 +141,13 @@ def of_ha_guest(
 ) -> Iterator[Finding]:
     """Warn of what a guest lacks on one of the C(allowed) nodes. C(jobs): all replication jobs."""
     vmid = sid.partition(":")[2]
-    guest = Equipment.find(state, vmid)
-    stays_on_one_node = len(state.nodes()) == 1 or (is_pinned_by_user and len(allowed) == 1)
-    if guest is None or stays_on_one_node:
+    guest = find_equipment(state, vmid)
+    if guest is None or len(state.nodes()) == 1:
+        return
+    needs = guest.list_needs(vmid, VM if sid.startswith("vm:") else CONTAINER)
+    if is_pinned_by_user and len(allowed) == 1:
+        # HA never recovers it, but keeps trying to migrate it to that node
+        yield from _of_obstacles(state, needs, allowed - state.homes(vmid))
         return
     targets = _list_targets(jobs, vmid)
     local = _local_volumes(state, guest)
@@ -159,7 +163,7 @@ def of_ha_guest(
         if lacking := _lacking(state, storage, allowed):
             problem = f"HA may recover the guest on {listed(lacking)}, where its storage {storage} is not available"
             yield Finding("", problem, f"Extend nodes of the storage, {_RESTRICT}", warning=True)
-    yield from _of_obstacles(state, guest.list_needs(vmid, VM if sid.startswith("vm:") else CONTAINER), allowed)
+    yield from _of_obstacles(state, needs, allowed)
     if slots := list(guest.list_slots_of_the_node()):
         general = "HA cannot move the guest, because it uses a device or path of its node"
         hint = "Use a hardware mapping for a device, and shared: true for a path that all nodes have"
@@ -196,7 +200,7 @@ def of_replication(state: State, jobs: Mapping[str, Item], places: Mapping[str, 
             continue
         if (other := first.setdefault((vmid, target), name)) != name:
             yield Finding(place, f"job {other} already replicates guest {vmid} to {target}", warning=True)
-        guest = Equipment.find(state, vmid)
+        guest = find_equipment(state, vmid)
         if guest is None or jobs[name].get("disable"):
             continue
         volumes = [one for one in _local_volumes(state, guest) if one.replicable]

@@ -11,13 +11,12 @@ from collections.abc import Iterable, Iterator, Mapping
 from ...core.findings import Finding, listed
 from ...core.resource import Item
 from ...node.interfaces import vlans
-from .cluster_state import State
-from .equipment import Equipment
+from .cluster_state import State, find_equipment
 
 
 def findings(state: State, places: Mapping[str, str]) -> Iterator[Finding]:
     for vmid, place in places.items():
-        guest = Equipment.find(state, vmid)
+        guest = find_equipment(state, vmid)
         if guest is None:
             continue
         for nic in guest.list_nics():

@@ -48,6 +48,18 @@ class Forecast:
         # In a plan, by node: the interfaces that an earlier step leaves, and the memory of a node that joins
         self.interfaces: dict[str, Mapping[str, Item]] = {}
         self.joining: dict[str, int] = {}
+        self.links: dict[str, Sequence[str]] = {}
+        # In check mode, the VNets after a change of SDN, each with the nodes to which its zone is limited
+        self.vnets: dict[str, Sequence[str]] = {}
+        # In check mode, by VMID: the guests that an earlier module would create or change (picture.py), and the space for them
+        self.pictures: dict[str, Any] = {}
+        self.taken_space: Any = None
+        # The nodes that do not answer, and the guests that cannot be read, are not asked again for each check
+        self.silent: set[str] = set()
+        self.unreadable: set[str] = set()
+        # What the HA manager does because of the current call, once that is known (ha/run.py)
+        self.ha_consequences: list[Any] | None = None
+        self.is_recovering = False
         # Each applies the changes of one module to a Firewall. In check mode, the API does not show them.
         self.firewall: list[Callable[[Any], Any]] = []
         # By VMID, the firewalls of the batch that are not written yet, for a guest that it creates (firewall/guest_run.py)

@@ -6,113 +6,77 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator
+from dataclasses import replace
 
-from ...api.connection import Api
 from ...core import awaited
-from ...core.changes import Change
-from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
-from ...guests.options import parse_options
-from ...guests.storages import Storage as StorageSettings
-from ...guests.volume_id import VolumeId
+from ...guests import storage_types
 from ...view.cluster import ClusterView
-from ..backups.saved import Saved
-from ..cluster import Guest
-from ..relations.equipment import Equipment
-from ..storage import Storage
-from .copies import replicated
+from ..relations.picture import Allocation, Picture, PlannedJob
+from ..relations.space import check_space
 
 _HINT = "Only volumes on ZFS can be replicated"
 
 
-def findings(api: Api, new_jobs: Sequence[Change], targets: Mapping[str, str]) -> Iterator[Finding]:
-    """A guest that the same run has yet to change is only refused for what holds before and after that.
-
-    C(targets): those that the jobs get, by ID.
-    """
-    if not new_jobs:
+def check_job(view: ClusterView, picture: Picture, job: PlannedJob, *, is_repair: bool) -> Iterator[Finding]:
+    guest = picture.guest
+    if guest.node == job.target and guest.vmid not in view.guests:
+        yield Finding("target", f"the new guest {guest.vmid} would be on {job.target}", "Give it another node")
         return
-    view = ClusterView(api)
-    storages = {name: one for name, one in view.storages.items() if name not in api.expected(Storage)}
-    for change in new_jobs:
-        vmid = change.key.partition("-")[0]
-        versions = []
-        if vmid in view.guests:
-            versions.append(_read_volumes(view, vmid))
-        if vmid in api.expected(Guest):
-            versions.append(_predict_volumes(api, vmid))
-        problems = [list(_list_problems(vmid, volumes, storages)) for volumes in versions]
-        for problem in problems[0] if problems else ():
-            if problem in problems[-1]:
-                yield change.finding("", *problem)
-        if versions and targets[change.key] in view.nodes and not change.to_set.get("disable"):
-            lasting = {
-                slot: place for slot, place in (versions[0] or {}).items() if place == (versions[-1] or {}).get(slot)
-            }
-            yield from _check_target(api, change, targets[change.key], lasting, storages)
+    if guest.node == job.target:
+        hint = "Name another node, or migrate the guest first"
+        yield Finding("target", f"guest {guest.vmid} runs on {job.target}", hint, pending=True)
+        return
+    problems = list(_check_volumes(view, picture))
+    yield from problems
+    if job.is_enabled and job.target in view.nodes and not (problems or is_repair):
+        yield from _check_target(view, picture, job.target)
 
 
-def _check_target(
-    api: Api, change: Change, target: str, volumes: Mapping[str, str], storages: Mapping[str, StorageSettings]
-) -> Iterator[Finding]:
-    """Proxmox takes a job whose target lacks a storage, and it then fails each time."""
-    for slot, place in volumes.items():
-        storage = storages.get(place)
-        if not storage or storage.is_shared or storage.breaks_replication or storage.is_defined_for(target):
-            continue
-        if not (api.memory and api.memory.repairs):
-            problem = f"the job would fail, because {target} lacks the storage of {slot} on {place}"
-            hint = f"Create the pool on {target} and add it to nodes of the storage, or choose another target"
-            yield change.finding("target", problem, hint, pending=True, awaits=awaited.phases("storage"))
+def list_growing_replicas(view: ClusterView, picture: Picture) -> Iterator[Allocation]:
+    """Yield what the existing jobs of a guest copy because of this run."""
+    for job in picture.jobs:
+        for allocation in picture.allocations if job.is_enabled and not job.is_new else ():
+            if allocation.is_replicated and _is_replicated(view, allocation.storage):
+                yield replace(allocation, node=job.target)
 
 
-def predict_node(api: Api, vmid: str) -> str:
-    """Return the node on which the same run would create a guest, if that is known."""
-    return str(api.forecast.guests.get(vmid, {}).get("node") or "") if api.forecast else ""
+def _is_replicated(view: ClusterView, storage: str) -> bool:
+    return storage_types.replicates(view.get_settled_storage(storage).settings)
 
 
-def _read_volumes(view: ClusterView, vmid: str) -> dict[str, str] | None:
-    """Return by slot the storage or path of each volume that a job would copy, or None if the guest cannot be read."""
-    if view.is_offline(view.guests[vmid].node):
-        return None
-    try:
-        settings = view.read_config(view.guests[vmid], current=True).settings
-    except (ApiError, ConnectionLost):
-        return None
-    guest, volumes = Saved.of(view.guests[vmid].kind.type, settings), {}
-    for one in guest.volumes:
-        if one.source.startswith("/") and not one.cdrom and "replicate=0" not in settings[one.slot].split(","):
-            volumes[one.slot] = one.source
-    for slot, text in sorted(replicated(guest).items()):
-        volume = VolumeId.parse(text)
-        if volume and volume.owner == vmid:
-            volumes[slot] = volume.storage
+def _check_volumes(view: ClusterView, picture: Picture) -> Iterator[Finding]:
+    vmid, disks = picture.guest.vmid, [disk for disk in picture.list_own_disks() if disk.replicate]
+    for disk in disks:
+        if disk.is_path:
+            problem = f"{disk.slot} of guest {vmid} is the path {disk.source}, which cannot be replicated"
+            yield Finding("", problem, "Set replicate: false for it")
+        elif view.get_settled_storage(disk.storage).breaks_replication:
+            hint = f"{_HINT}. Move it there, or set replicate: false for it"
+            if disk in picture.leftovers.values():
+                hint = f"{_HINT}, and this one stays with the guest. Add the job once it is gone"
+            yield Finding("", f"{disk.slot} of guest {vmid} is on {disk.storage}", hint)
     # a snapshot may hold further volumes
-    return volumes if volumes or "parent" not in settings else None
+    may_have_more = not disks and picture.stored is not None and "parent" in picture.stored.settings
+    are_shared = all(view.get_settled_storage(disk.storage).is_shared for disk in disks)
+    if are_shared and picture.is_complete and not may_have_more:
+        yield Finding("", f"guest {vmid} has no local volume to replicate", f"{_HINT}, and shared ones need no replica")
 
 
-def _predict_volumes(api: Api, vmid: str) -> dict[str, str] | None:
-    """Return the same for the guest as the run will leave it. A copy brings volumes that its item does not tell."""
-    item = api.forecast.guests.get(vmid) if api.forecast else None
-    guest = parse_options(item or {})
-    if item is None or guest.is_copy:
-        return None
-    return {volume.slot: volume.storage for volume in Equipment(guest).list_volumes() if volume.replicable}
-
-
-def _list_problems(
-    vmid: str, volumes: Mapping[str, str] | None, storages: Mapping[str, StorageSettings]
-) -> Iterator[tuple[str, str]]:
-    if volumes is None:
-        return
-    for slot, place in volumes.items():
-        if place.startswith("/"):
-            yield (
-                f"{slot} of guest {vmid} is the path {place}, which cannot be replicated",
-                "Set replicate: false for it",
-            )
-        elif place in storages and storages[place].breaks_replication:
-            yield f"{slot} of guest {vmid} is on {place}", f"{_HINT}. Move it there, or set replicate: false for it"
-    if all(place in storages and storages[place].is_shared for place in volumes.values()):
-        yield f"guest {vmid} has no local volume to replicate", f"{_HINT}, and shared ones need no replica"
+def _check_target(view: ClusterView, picture: Picture, target: str) -> Iterator[Finding]:
+    """Proxmox takes a job whose target lacks a storage or the space, and it then fails each time."""
+    copied = []
+    for disk in picture.list_own_disks():
+        if not (disk.replicate and _is_replicated(view, disk.storage)):
+            continue
+        if view.get_settled_storage(disk.storage).is_defined_for(target):
+            copied.append(disk)
+            continue
+        problem = f"the job would fail, because {target} lacks the storage of {disk.slot} on {disk.storage}"
+        hint = f"Create the pool on {target} and add it to nodes of the storage, or choose another target"
+        yield Finding("target", problem, hint, pending=True, awaits=awaited.phases("storage"))
+    if copied and not view.find_replica_volumes(target, picture.guest.vmid):
+        for obstacle in check_space(view, picture.guest, picture.copy_to(target, copied)):
+            finding = replace(obstacle, hint="Free some space, or choose another target").as_finding("target")
+            yield replace(finding, pending=True)

@@ -132,6 +132,11 @@ class _SdnRun:
         if changed and not self.module.check_mode:
             self._write(present, changes, clean=not others, apply=needed)
             after = self._read_again(present)
+        if needed and self.module.check_mode and self.api.forecast:
+            zones = after["zones"]
+            for name, vnet in after["vnets"].items():
+                zone = zones.get(vnet.values.get("zone", ""))
+                self.api.forecast.vnets[name] = (zone.values.get("nodes") if zone else None) or ()
         result = {
             "changed": changed,
             "before": self._lists(present),

@@ -219,14 +219,8 @@ def _connections(
                     net, via = network(entry.get(address)), ip_address(entry.get(gateway))
                     if net is not None and net.ip in nodes:
                         yield place.inside(address).finding(f"{net.ip} belongs to {nodes[net.ip]}")
-                    # an address with a full prefix has its gateway somewhere else, and Proxmox gives a container a route to it
-                    if (
-                        option == "ipconfig"
-                        and None not in (net, via)
-                        and net.size > 1
-                        and via not in net
-                        and not via.is_link_local()
-                    ):
+                    # an address with a full prefix has its gateway somewhere else
+                    if None not in (net, via) and net.size > 1 and via not in net and not via.is_link_local():
                         yield place.inside(gateway).finding(f"{via} is not in {net.cidr}", warning=True)
 
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from ....module_utils.core.findings import Finding
 from ....module_utils.core.grouping import some
 from ....module_utils.node.interfaces import vlans
-from ....module_utils.resources.relations.equipment import Equipment
+from ....module_utils.resources.relations.cluster_state import find_equipment
 from ....module_utils.resources.sdn.objects import Vnet, Zone
 from ...common.findings import Place
 from ..declared import DeclaredState, index_interfaces
@@ -51,7 +51,7 @@ def _users(inventory: Inventory) -> dict[BridgeVlan, list[str]]:
             found.setdefault((str(network.get("bridge")), tag), []).append(user)
 
     for vmid in items:
-        guest = Equipment.find(state, vmid)
+        guest = find_equipment(state, vmid)
         for nic in guest.list_nics() if guest else ():
             add(f"guest {vmid}", nic.keys)
     zones = state.items(Zone)

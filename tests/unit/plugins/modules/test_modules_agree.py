@@ -395,7 +395,7 @@ def test_preview_of_a_start_names_what_the_node_lacks(rack, lack):
     (rack.pve / "nodes/pve3/qemu-server/101.conf").rename(rack.pve / "nodes/pve1/qemu-server/101.conf")
     result = rack.module(VirtualMachine, config=[{"vmid": 101, "running": True}], check=True)
     assert (result["failed"], result["changed"], len(result["warnings"])) == (False, True, bool(lack)), result
-    assert all(f"running: may not start, because pve1 lacks {lack}" in text for text in result["warnings"])
+    assert all(f"running: cannot start, because pve1 lacks {lack}" in text for text in result["warnings"])
 
 
 @pytest.mark.parametrize(("declared", "node"), [("vmbr0", "pve4"), ("vmbr9", "pve1")])
@@ -409,5 +409,5 @@ def test_plan_counts_a_node_that_the_run_adds(rack, monkeypatch, declared, node)
     new = {"vm": {"config": [{"vmid": 200, "networks": {"net0": {"bridge": "vmbr0"}}}]}}
     steps = [{"step": "any", "modules": one} for one in (new, {"ha": {"guests": [{"sid": "vm:200"}]}})]
     result = rack.run(start, steps=steps, host="pve1", nodes=nodes, joining=["pve4"])
-    assert result["planned"][0]["summary"] == f"on {node}"
+    assert result["planned"][0]["node"] == node
     assert ("auto-pin-vm-200" in result["planned"][-1]["change"]) is (node != "pve4"), result

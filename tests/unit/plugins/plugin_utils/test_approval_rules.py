@@ -110,3 +110,22 @@ def test_ordinary_guest_does_not_cover_the_mounts_of_a_server():
 def test_only_the_unknown_fingerprint_of_a_backup_server_may_be_added(step, approved, covered):
     now = said(step, "create", "storage pbs", new={"fingerprint": "aa"})
     assert covers({**now, "new": approved}, now) is covered
+
+
+def test_approval_binds_the_node_of_a_new_guest():
+    on_one, on_two, earlier = (
+        said("resources.cluster", "create", "vm 101", node=node) for node in ("pve1", "pve2", "")
+    )
+    assert [covers(approved, on_one) for approved in (on_one, on_two, earlier)] == [True, False, True]
+    assert not covers(earlier, {**on_one, "new": {"node": "pve1"}})
+
+
+def test_approval_binds_the_guests_that_ha_migrates():
+    def rule(migrates):
+        return said(
+            "ha.resources", "create", "ha_rule fast", effects=("moves data",) * bool(migrates), migrates=migrates
+        )
+
+    plans = [rule(("vm:101", "vm:102")), rule(("vm:102",)), rule(()), rule(None)]
+    assert [covers(approved, rule(("vm:101",))) for approved in plans] == [True, False, False, True]
+    assert not covers(rule(None), {**rule(("vm:101",)), "effects": ["destroys", "moves data"]})

@@ -11,7 +11,9 @@ from collections.abc import Iterator
 from ....core.findings import Finding, dotted, listed
 from ....guests.config import DEFAULT_MEMORY
 from ....guests.devices import Disk
+from ....guests.needs import Needs
 from ....view.cluster import ClusterView
+from ....view.fit import CHECKS, list_obstacles
 from ..planning.plan import GuestPlan
 from .items import check_balloon
 
@@ -44,6 +46,14 @@ def _check_efi_disk(plan: GuestPlan, disk: Disk, old: Disk) -> Iterator[Finding]
         yield from plan.warn_of_unused("efidisk.pre_enrolled_keys", reason, hint)
     if disk.efi_type != old.efi_type:
         yield from plan.warn_of_unused("efidisk.efitype", reason, hint)
+
+
+def check_devices(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
+    """Hardware changes while the inventory stays the same, and a guest that runs only notices at its next start."""
+    if plan.existing and plan.after.passthrough and view.is_online(plan.existing.node):
+        needs = Needs.of_options(plan.guest, plan.after)
+        for obstacle in list_obstacles(view, needs, plan.existing.node, ignored=CHECKS.keys() - {"device"}):
+            yield plan.warn("", obstacle.text, obstacle.hint)
 
 
 def check_host_tunnel(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:

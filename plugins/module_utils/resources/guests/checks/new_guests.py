@@ -10,9 +10,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 from ....core.findings import Finding, missing
 from ....guests.guest import Guest
-from ....guests.needs import Needs
 from ....view.cluster import ClusterView
-from ....view.fit import list_obstacles
 from ....view.guests import describe_offline_guest
 from ...new_vmids import NewVmids
 from ..planning.plan import GuestPlan
@@ -53,15 +51,6 @@ def check_free_vmid(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     if other := view.guests.get(plan.vmid):
         whom = f"the {other.kind.noun} {other.name}".strip()
         yield plan.refuse("vmid", f"already used by {whom} on {other.node}")
-
-
-def check_node(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
-    """The guest can be created all the same, unless its node is in maintenance. Storages and VLANs have checks of their own."""
-    needs = Needs.of_options(Guest(plan.vmid, plan.kind, ""), plan.after)
-    if plan.after.node in view.nodes or plan.after.node in view.planned.joining:
-        for obstacle in list_obstacles(view, needs, plan.after.node, ignored=("storage", "VLAN")):
-            is_refused = obstacle.kind == "maintenance" and plan.wanted.node == plan.after.node
-            yield Finding("node", obstacle.text, obstacle.hint, warning=not is_refused).inside(plan.where)
 
 
 def check_files(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:

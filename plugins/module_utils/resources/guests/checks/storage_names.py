@@ -37,20 +37,6 @@ def check_storage_names(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]
         yield from _check_name(plan, view, option, storage)
 
 
-def check_storages_of_node(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
-    """Proxmox only allocates a volume on a storage that is enabled on the node. Clones have checks of their own."""
-    node = plan.guest.node if plan.existing else plan.wanted.node
-    if not node or (plan.is_new and plan.wanted.clone):
-        return
-    in_use = plan.before.list_storages().values() if plan.existing else ()
-    for option, name in list_named_storages(plan).items():
-        storage = view.get_settled_storage(name)
-        if name not in in_use and not storage.is_enabled_on(node):
-            problem = f"storage {name} is {'disabled' if storage.is_disabled else f'not available on {node}'}"
-            hint = "Choose another storage or node, or change the storage"
-            yield plan.refuse_for_now(option, problem, hint, absent=f"storage {name}")
-
-
 def check_added_volumes(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     """Check the storages of the volumes that a new clone gets in addition to those of its source."""
     checked = list_named_storages(replace(plan, before=GuestOptions())).values()

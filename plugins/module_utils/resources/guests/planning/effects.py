@@ -26,7 +26,7 @@ def list_effects(plan: GuestPlan) -> Iterator[str]:
         return
     if plan.is_removal or plan.to_set.template or _detaches_disk(plan):
         yield DESTROYS
-    if plan.existing.running and (_stops_guest(plan, plan.existing) or _disconnects_device(plan)):
+    if plan.existing.running and (stops_guest(plan, plan.existing) or _disconnects_device(plan)):
         yield INTERRUPTS
     if plan.left_pool:
         yield INTERRUPTS
@@ -38,7 +38,7 @@ def _detaches_disk(plan: GuestPlan) -> bool:
     return any(disk.holds_data and slot not in plan.after.disks for slot, disk in plan.before.disks.items())
 
 
-def _stops_guest(plan: GuestPlan, existing: GuestState) -> bool:
+def stops_guest(plan: GuestPlan, existing: GuestState) -> bool:
     if plan.is_removal or plan.to_set.running is False:
         return True
     may_be_pending = existing.pending or plan.changed - _APPLIED_AT_ONCE[plan.kind]

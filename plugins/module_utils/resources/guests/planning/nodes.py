@@ -10,17 +10,17 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 
-from ....core.findings import Finding, listed
+from ....core.findings import Finding
 from ....core.parsers import MIB
 from ....guests.config import DEFAULT_MEMORY
 from ....guests.guest import Guest
 from ....guests.needs import Needs
 from ....guests.options import GuestOptions
-from ....guests.storages import INACTIVE_HINT
 from ....view.cluster import ClusterView
-from ....view.fit import choose_node
+from ....view.fit import choose_node, list_obstacles
 from ..placement import Placement
 from .plan import GuestPlan
+from .request import GuestRequest
 
 
 @dataclass(frozen=True)
@@ -31,9 +31,11 @@ class NodeChoice:
     findings: list[Finding] = field(default_factory=list)
 
 
-def choose_nodes(plans: Sequence[GuestPlan], view: ClusterView) -> NodeChoice:
+def choose_nodes(plans: Sequence[GuestPlan], view: ClusterView, request: GuestRequest | None = None) -> NodeChoice:
     """Also find the guests that are not apart, or for which no memory is left."""
     choice = NodeChoice({plan.vmid: plan.wanted.node for plan in plans if plan.wanted.node})
+    if request:
+        _keep_planned_nodes(plans, view, request, choice)
     _divert_clones(plans, view, choice)
     placement = Placement(view, view.maintenance)
     # those that have a node come first, so that others can avoid it
@@ -43,10 +45,46 @@ def choose_nodes(plans: Sequence[GuestPlan], view: ClusterView) -> NodeChoice:
             continue
         if plan.vmid not in choice.nodes:
             choice.nodes[plan.vmid] = _choose_node(plan, view, placement)
-        if not plan.wanted.clone:
-            choice.findings.extend(_check_active_storages(plan, choice.nodes[plan.vmid], view))
         choice.findings.extend(_place_on_node(plan, choice.nodes[plan.vmid], placement))
     return choice
+
+
+def _keep_planned_nodes(
+    plans: Sequence[GuestPlan], view: ClusterView, request: GuestRequest, choice: NodeChoice
+) -> None:
+    """A clone stays beside its source, unless that node is in maintenance."""
+    for plan in plans:
+        node, source = request.planned_nodes.get(plan.vmid), view.guests.get(plan.wanted.clone)
+        is_beside_source = plan.wanted.clone and not (source and source.node in view.maintenance)
+        if not node or plan.wanted.node or is_beside_source:
+            continue
+        reason = _find_objection(plan, view, node)
+        if not reason or request.require_planned_nodes:
+            choice.nodes[plan.vmid] = node
+        if reason and request.require_planned_nodes:
+            problem = f"the approved plan puts it on {node}, but {reason}"
+            choice.findings.append(plan.refuse("node", problem, "Run plan.yml again, and approve the new plan"))
+
+
+def _find_objection(plan: GuestPlan, view: ClusterView, node: str) -> str:
+    """Return why a node cannot take a new guest. If the others lack the same, the checks of the guest say more."""
+    if node not in view.nodes and node not in view.planned.joining:
+        return f"{node} is not a member of the cluster"
+    needs = _list_needs(plan)
+    lacks = [obstacle for obstacle in list_obstacles(view, needs, node) if obstacle.is_certain]
+    if lacks and lacks[0].kind in ("offline", "maintenance"):
+        return lacks[0].text
+    if not lacks and _has_files(view, plan.wanted.list_files().values(), node):
+        return ""
+    better = _choose_node(plan, view, Placement(view, view.maintenance))
+    if better == node or any(obstacle.is_certain for obstacle in list_obstacles(view, needs, better)):
+        return ""
+    return lacks[0].text if lacks else f"{node} lacks its image or template"
+
+
+def _list_needs(plan: GuestPlan) -> Needs:
+    needs = Needs.of_options(Guest(plan.vmid, plan.kind, ""), plan.wanted)
+    return replace(needs, storages=_list_needed_storages(plan.wanted))
 
 
 def _divert_clones(plans: Sequence[GuestPlan], view: ClusterView, choice: NodeChoice) -> None:
@@ -55,7 +93,7 @@ def _divert_clones(plans: Sequence[GuestPlan], view: ClusterView, choice: NodeCh
     placement = Placement(view, view.maintenance)
     for plan in plans:
         source = view.guests.get(plan.wanted.clone)
-        if plan.wanted.node or source is None or source.node not in view.maintenance:
+        if plan.vmid in choice.nodes or source is None or source.node not in view.maintenance:
             continue
         config = view.read_config(source)
         storages = config.list_data_storages()
@@ -72,10 +110,9 @@ def _divert_clones(plans: Sequence[GuestPlan], view: ClusterView, choice: NodeCh
 
 
 def _choose_node(plan: GuestPlan, view: ClusterView, placement: Placement) -> str:
-    wanted, storages = plan.wanted, _list_needed_storages(plan.wanted)
-    needs = replace(Needs.of_options(Guest(plan.vmid, plan.kind, ""), wanted), storages=storages)
+    wanted, needs = plan.wanted, _list_needs(plan)
     ranked = placement.rank(needs.memory, _locate_partners(wanted, placement).values())
-    candidates = filter(partial(_has_storages, view, storages), ranked)
+    candidates = filter(partial(_has_storages, view, needs.storages), ranked)
     candidates = filter(partial(_has_files, view, wanted.list_files().values()), candidates)
     # without one, the node of this connection has the problems to name
     return choose_node(view, needs, candidates) or view.api.client.node
@@ -118,18 +155,6 @@ def _place_beside_source(plan: GuestPlan, placement: Placement) -> Iterator[Find
     if plan.wanted.overcommit and placement.percent(node) > plan.wanted.overcommit:
         problem = f"has no effect, because a clone is created on the node of its source, {node}"
         yield plan.warn("overcommit", problem, "Set node")
-
-
-def _check_active_storages(plan: GuestPlan, node: str, view: ClusterView) -> Iterator[Finding]:
-    """This is only a warning, because an earlier phase of the same run may set up the disks."""
-    options = _list_needed_storages(plan.wanted)
-    for storage in sorted(options):
-        if not view.is_inactive(node, storage):
-            continue
-        problem = f"storage {storage} is not active on {node}"
-        if others := view.list_nodes_with(storage):
-            problem += f", only on {listed(others)}"
-        yield plan.warn(options[storage], problem, INACTIVE_HINT)
 
 
 def _locate_partners(wanted: GuestOptions, placement: Placement) -> dict[str, str]:

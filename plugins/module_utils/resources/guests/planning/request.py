@@ -31,6 +31,8 @@ class GuestRequest:
     protect_backups: bool = False
     ignore_backups: Collection[str] = ()
     require_backup: str | None = None
+    planned_nodes: Mapping[str, str] = field(default_factory=dict)
+    require_planned_nodes: bool = False
 
     @classmethod
     def from_params(
@@ -50,6 +52,8 @@ class GuestRequest:
             protect_backups=bool(params.get("protect_backups")),
             ignore_backups=get_list(params, "ignore_backups"),
             require_backup=require_backup,
+            planned_nodes={str(vmid): str(node) for vmid, node in get_table(params, "planned_nodes").items()},
+            require_planned_nodes=bool(params.get("require_planned_nodes")),
         )
 
     @property

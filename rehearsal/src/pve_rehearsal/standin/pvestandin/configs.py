@@ -182,12 +182,22 @@ def change(
     def ready(key: str) -> bool:
         if key == "vcpus" and "cpu" in split_list(guest.current.get("hotplug", "")):
             return True
+        if sort is MACHINE and sort.volume.fullmatch(key) and _only_replicate_differs(guest, key):
+            return True
         return not runs or bool(sort.at_once.fullmatch(key) or (sort.added.fullmatch(key) and key not in guest.current))
 
     _apply(sort, guest, gone, ready)
     guests.write(node, vmid, guest, of)
     for volid in before - owned(of, vmid, guest):
         volumes.free(volid)
+
+
+def _only_replicate_differs(guest: Guest, key: str) -> bool:
+    """A running VM takes that at once (vmconfig_update_disk)."""
+    if key not in guest.current or key not in guest.pending:
+        return False
+    (old, old_keys), (new, new_keys) = (devices.parse(str(part[key])) for part in (guest.current, guest.pending))
+    return (old, {**old_keys, "replicate": ""}) == (new, {**new_keys, "replicate": ""})
 
 
 def _require_one_cloud_init(guest: Guest, settings: Config) -> None:

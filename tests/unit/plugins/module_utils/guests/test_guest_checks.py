@@ -27,7 +27,6 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
     passwords,
     removal,
     settings,
-    start,
     storage_names,
     stray_volumes,
     unused_options,
@@ -205,7 +204,6 @@ CASES = [
     (new_guests.check_namesakes, [()], [new(name="web", unique_name=True)], "already exists", [new(name="web")]),
     (new_guests.check_vmid_range, [], new("666"), "next-id only allows new VMIDs from 100 to 599", new()),
     (new_guests.check_free_vmid, [], new("100"), "already used by the VM web", new()),
-    (new_guests.check_node, [], new(node="pve2"), "in maintenance", new()),
     (
         new_guests.check_files,
         [],
@@ -263,13 +261,6 @@ CASES = [
         "cannot be read: garbage",
         update({}, ON_TANK, omitted={"scsi1": "garbage"}),
     ),
-    (
-        start.check_start,
-        [],
-        update({}, {"running": True}, node="pve2"),
-        "in maintenance",
-        update({}, {"running": True}),
-    ),
     (settings.check_pool, [], new(pool="prdo"), "no pool `prdo`", new(pool="prod")),
     (
         storage_names.check_storage_names,
@@ -285,7 +276,6 @@ CASES = [
         "no storage `gone`",
         clone(ON_NAS, disks={"scsi0": {"storage": "gone"}}, create_only=["disks.scsi0.storage"]),
     ),
-    (storage_names.check_storages_of_node, [], new(node="pve2", **ON_TANK), "not available on pve2", new(**ON_TANK)),
     (storage_names.check_storages_on_debian, [], new(**ON_TANK), "take VMs: local", new(storage="local")),
     (stray_volumes.check_stray_volumes, [()], new(**ON_TANK), "tank:vm-110-disk-0 on pve1", new("111", **ON_TANK)),
     (unused_options.check_unused_options, [], new(full=True), "not a clone", new(full=True, clone=900)),
