@@ -58,7 +58,10 @@ def _merge_hosts(lines: Sequence[Line]) -> list[tuple[list[str], Line]]:
         rows.setdefault((one["step"], words), ([], one))[0].append(one["host"])
     merged: list[tuple[list[str], Line]] = []
     for is_part, group in itertools.groupby(rows.values(), lambda row: row[1]["action"] == _PART):
-        merged += sorted(group, key=lambda row: (-len(row[0]), row[0])) if is_part else group
+        following = list(group)
+        if is_part:
+            following.sort(key=lambda row: (-len(row[0]), row[0]))
+        merged += following
     return merged
 
 

@@ -4,14 +4,17 @@
 
 """Each line of a plan says what will happen to what."""
 
+import os
 import re
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import changes, wording
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.details import describe_change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import guest_system
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval
@@ -94,6 +97,14 @@ def test_only_what_touches_traffic_interrupts(tmp_path, item, words, interrupts)
     lines = on(["pve1"], network(tmp_path, [item]))
     assert words in shown(lines)
     assert ("!" in shown(lines), bool(lines[0]["effects"])) == (interrupts, interrupts)
+
+
+def test_connection_is_known_behind_sudo(tmp_path, monkeypatch):
+    monkeypatch.delenv("SSH_CONNECTION", raising=False)
+    monkeypatch.setattr(os, "getppid", lambda: 30)
+    World(tmp_path).write("proc/30/environ", "SSH_CONNECTION=10.99.1.7 40000 10.99.1.11 22\0")
+    with pytest.raises(InputError, match=r"cannot remove 10\.99\.1\.11, to which Ansible is connected"):
+        network(tmp_path, [{"name": "ens19", "state": "absent"}])
 
 
 def test_run_has_the_words_of_each_interface_but_no_command(tmp_path):
@@ -181,25 +192,28 @@ def test_run_names_the_node_that_it_has_chosen(tmp_path, monkeypatch):
     assert api.module(definition, config=[{"vmid": 102, "name": "app2"}])["done"] == ["create vm 102 (app2) on pve1"]
 
 
-@pytest.mark.parametrize(
-    ("state", "effects"), [("new", []), ("empty", []), ("reused", ["destroys"]), ("filled", ["destroys"])]
-)
-def test_prune_job_only_destroys_where_backups_may_be(tmp_path, monkeypatch, state, effects):
+@pytest.mark.parametrize("state", ["new", "empty", "reused", "filled", "on an adopted disk"])
+def test_prune_job_only_destroys_where_backups_may_be(tmp_path, monkeypatch, state):
     api = BackupStandIn(tmp_path, monkeypatch, "4.0.11")
     store = {"name": "store1", "path": "/srv/store1", **({"reuse_datastore": True} if state == "reused" else {})}
+    job = {"id": "tiers", "store": "store1", "schedule": "daily", "keep_daily": 7}
+    steps = [{"step": "server", "modules": {"pbs_datastore": {"config": [store]}, "pbs_prune_job": {"config": [job]}}}]
     if state in ("empty", "filled"):
         api.call("POST", "/config/datastore", **store)
     if state == "filled":
         send = api.send
-        monkeypatch.setattr(
-            api,
-            "send",
-            lambda method, path, *rest: [{"backup-id": "1"}] if path.endswith("/groups") else send(method, path, *rest),
-        )
-    job = {"id": "tiers", "store": "store1", "schedule": "daily", "keep_daily": 7}
-    modules = {"pbs_datastore": {"config": [store]}, "pbs_prune_job": {"config": [job]}}
-    lines = compared(api, monkeypatch, {"step": "server", "modules": modules})["planned"]
-    assert (lines[-1]["summary"], lines[-1]["effects"]) == ("prunes store1, schedule daily, keep_daily 7", effects)
+
+        def with_group(method, path, *rest):
+            return [{"backup-id": "1"}] if path.endswith("/groups") else send(method, path, *rest)
+
+        monkeypatch.setattr(api, "send", with_group)
+    if state == "on an adopted disk":
+        adoption = planned_changes.Line(Change("import", "ZFS pool backups"))
+        monkeypatch.setattr(planned_changes, "_on_node", lambda *_arguments, **_options: [adoption])
+        steps.insert(0, {"step": "disks", "modules": {"pbs_disk": {}}})
+    planned = compared(api, monkeypatch, *steps)["planned"][-1]
+    assert planned["summary"] == "prunes store1, schedule daily, keep_daily 7"
+    assert planned["effects"] == ([] if state in ("new", "empty") else ["destroys"])
 
 
 def test_installation_approves_no_removal_that_destroys_nothing():

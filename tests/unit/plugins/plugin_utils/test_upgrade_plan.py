@@ -277,3 +277,16 @@ def test_preview_names_the_guests_in_the_way_on_all_nodes():
     assert [f"x container 10{number} is running" in text for number in (1, 2, 3)] == [True] * 3
     assert 'pve_upgrade_guests: {"101": "interrupt", "102": "interrupt", "103": "interrupt", "*": "migrate"}' in text
     assert problems == ["upgrade.yml would fail: 4 problems, marked with x."]
+
+
+@pytest.mark.slow
+def test_refusal_of_one_node_does_not_end_the_search(tmp_path):
+    """A mistyped variable makes the step fail on both, before its module runs."""
+    plays = yaml.safe_load((ROOT / "playbooks/upgrade.yml").read_text())
+    search, fixing = plays[1:3]
+    (forecast,) = (task for task in search["tasks"] if task["name"] == "Look for guests that are in the way")
+    facts = {"set_fact": {"__pve_upgrade_found": preview({"jq": "2"}, {"jq": "1"})}}
+    chosen = [{**search, "become": False, "tasks": [facts, forecast]}, {**fixing, "become": False}]
+    job = launch(tmp_path, chosen, {"pve_upgrade_quorum": "perhaps"}, "--check")
+    assert job.code == 2
+    assert "upgrade.yml would fail: 2 problems, marked with x." in job.output
