@@ -14,18 +14,27 @@ _RESUMED = ("upgrade", "restore")
 
 
 def correct_inventory(story):
-    """Do what the error says, or go back to what has last worked. If that fails too, delete the items that the errors name."""
-    checkout = story.checkout
-    if checkout.variables == checkout.applied and story.last_run:
+    """Go back to what has last worked. If that fails too, do what the error says, or else delete the items that it names."""
+    checkout, runs = story.checkout, [run for run in story.runs if run.playbook in ("site", "plan")]
+    other = next((run for run in reversed(runs) if run.variables != runs[-1].variables), None)
+    is_repeated = other and set(_list_problems(other.outcome)) & set(_list_problems(runs[-1].outcome))
+    has_worked = checkout.variables == checkout.applied
+    checkout.variables = copy.deepcopy(checkout.applied)
+    if story.last_run and (has_worked or (is_repeated and not story.subject)):
         text = " ".join(" ".join(_list_errors(story.last_run.outcome)).split())
-        if not (_mend_cluster(story, text) or _mend_inventory(story, text)):
+        if not (_mend_cluster(story, text) or _mend_inventory(story, text)) and has_worked:
             _delete_named_items(story)
     checkout.variables = copy.deepcopy(checkout.applied)
     checkout.save(commit=True)
 
 
+def _list_problems(outcome):
+    return [line["change"] for line in outcome.plan if line["kind"] == "problem"]
+
+
 def _list_errors(outcome):
-    return [*outcome.errors, *(line for line in outcome.readable.splitlines() if line.startswith("[ERROR]"))]
+    printed = [line for line in outcome.readable.splitlines() if line.startswith("[ERROR]")]
+    return [*(outcome.errors or _list_problems(outcome)), *printed]
 
 
 def _delete_named_items(story):
@@ -46,7 +55,7 @@ def _delete_named_items(story):
         if variable in variables:
             variables[variable] = [one for one in variables[variable] if not split_words(one) & names]
     if deleted:
-        story.retreats.append((deleted, " ".join(story.last_run.outcome.errors)))
+        story.retreats.append((deleted, " ".join(_list_errors(story.last_run.outcome))))
 
 
 def list_doubtful_guests(text):
@@ -80,6 +89,12 @@ def _list_advised_edits(story, text):
         yield {"variable": variable, "value": sorted({*story.checkout.variables.get(variable, ()), consent})}
     for moment, vmid in re.findall(r"give it rebuild: '([^']+)', and set pve_guest_rebuild: \['(\d+)", text):
         yield {"variable": "pve_guests", "set": {"vmid": int(vmid), "rebuild": moment}}
+    # docs/recovery.md: the removal of a node "prints the edits for the inventory"
+    for variable, _key, item in list_items(story.checkout.variables):
+        if item.get("node") in story.world.named("removed"):
+            yield {"variable": variable, "set": {"vmid": item["vmid"]}, "without": ["node"]}
+        elif {item.get("target"), *item.get("nodes", ())} & set(story.world.named("removed")):
+            yield {"variable": variable, "delete": item}
     for job in re.findall(r"replication_job\[([\d-]+)\]: the job may delete", text):
         yield {"variable": "pve_datacenter_replication_jobs", "set": {"id": job, "disable": True}}
     declared = [str(item["vmid"]) for item in story.checkout.variables.get("pve_guests", ())]

@@ -170,7 +170,7 @@ def _draw_drain(story, variant=None):
     nodes = [name for name in story.world.online if variant != "other" or name not in story.list_drained()]
     guest = story.state.guests.get(story.subject)
     node = guest.node if guest and guest.node in nodes else story.pick(nodes)
-    policy = INTERRUPT if variant in ("interrupt", "halfway") else _draw_policy(story)
+    policy = {"interrupt": INTERRUPT, "halfway": INTERRUPT, "default": {}}.get(variant, _draw_policy(story))
     return {"node": node, "policy": policy, **_draw_halfway(story, variant)}
 
 
@@ -199,6 +199,7 @@ def _draw_migration(story, variant=None):
     targets = {
         "back": story.list_recovered(),
         "drained": story.list_drained(),
+        "offline": story.world.named("off"),
         "lacking": sorted(story.layout["lacks"].values()),
     }
     if variant in targets:
@@ -252,6 +253,9 @@ def _draw_restore(story, variant=None):
     vmid, options = _pick_saved_guest(story), {}
     name = story.state.guests[vmid].name if vmid in story.state.guests else f"app{vmid}"
     is_right = variant in ("confirmed", "halfway") or (variant is None and story.random.random() < 0.7)
+    if variant == "drained":
+        item = {"vmid": int(vmid), "new_vmid": 302, "node": story.pick(story.list_drained())}
+        return {"vmid": vmid, "consent": [], "options": {"pve_restore_guests": [item]}}
     if variant == "beside":
         new_vmid = story.pick([301, 301, *map(int, story.state.guests)])
         return {
@@ -283,6 +287,9 @@ def _draw_recovery(story, variant=None):
     chosen = {} if option == "all" else {f"pve_recover_{option}": story.random.sample(stranded, 1 + len(stranded) // 3)}
     if variant == "unconfirmed":
         chosen["pve_recover_confirm"] = story.pick([[], *(name for name in story.world.members if name not in nodes)])
+    if variant == "overtaken":
+        fault = {"kind": "node returns", "counts": "writes", "at": story.random.randint(1, 6), "node": nodes[0]}
+        return {"nodes": ",".join(nodes), "options": chosen, "faults": [fault]}
     return {"nodes": ",".join(nodes), "options": chosen, **_draw_halfway(story, variant)}
 
 
@@ -302,9 +309,10 @@ def recover(story, nodes, options):
     story.run("recover", pve_recover_node=nodes, **{"pve_recover_confirm": nodes, **options})
 
 
-def _draw_drill(story):
+def _draw_drill(story, variant=None):
     vmid = _pick_saved_guest(story)
-    return {"vmid": vmid, "options": story.pick([{}, {"pve_drill_checks": {vmid: story.pick(["true", "false"])}}])}
+    options = story.pick([{}, {"pve_drill_checks": {vmid: story.pick(["true", "false"])}}])
+    return {"vmid": vmid, "options": options, **_draw_halfway(story, variant)}
 
 
 @event("operator", "Run drill.yml for {vmid} {options}", 1.3, _draw_drill)
@@ -406,7 +414,9 @@ def new_boot_disk(story, node):
     story.world.replace_boot_disk(node)
 
 
-def _draw_storage(story):
+def _draw_storage(story, variant=None):
+    if variant == "copy":
+        return {"storage": story.pick(["tank", "tank", "backup"]), "node": None}
     storage = story.pick([*story.storages, "backup"])
     return {"storage": storage, "node": None if storage in SHARED else story.pick(story.world.members)}
 

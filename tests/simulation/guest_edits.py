@@ -132,6 +132,10 @@ class GuestAuthor(Author):
             item["password"] = SECRET
         return [set_item("pve_guests", **item)]
 
+    def add_linked_clone(self):
+        source = self.pick_item([one for one in self.declared("pve_guests") if one.get("template")])
+        return [set_item("pve_guests", **self._name_guest(source["kind"]), clone=source["vmid"])]
+
     def add_guest_to_drained(self):
         return [set_item("pve_guests", **self._draw_plain_guest(node=self.pick(self.story.list_drained())))]
 
@@ -209,7 +213,7 @@ class GuestAuthor(Author):
     def take_address(self):
         address, guest = self.pick(_ADDRESSES), self.guest()
         other = self.pick([one for one in self.declared("pve_guests") if one is not guest and not one.get("template")])
-        return [*_change(guest, address=address), *_change(other, address=self.pick([address, *_ADDRESSES]))]
+        return [*_change(guest, address=address), *_change(other, address=self.pick([address] * 3 + [*_ADDRESSES]))]
 
     def change_pool(self):
         guest = self.guest()
@@ -290,7 +294,13 @@ class GuestAuthor(Author):
         guest = self.guest()
         missing = "local:import/gone.qcow2" if guest["kind"] == "vm" else "local:vztmpl/gone.tar.zst"
         mistakes = [{"image": missing}, {"image": None}, {"image": None, "clone": guest["vmid"]}, {"bridge": "vmbr9"}]
-        mistakes += [{"storage": "backup"}, {"storage": self.pick(["thin", "tank"])}, {"name": "successor"}]
+        mistakes += [
+            {"ostype": "l62"},
+            {"disk": "1G"},
+            {"storage": "backup"},
+            {"storage": self.pick(["thin", "tank"])},
+            {"name": "successor"},
+        ]
         return [*self._request_rebuild(guest, **self.pick(mistakes)), self._consent("pve_guest_rebuild", guest)]
 
     def destroy_with_backup(self):
@@ -307,7 +317,18 @@ class GuestAuthor(Author):
         )
 
     def override_guests(self):
-        return [{"variable": "pve_guest_state", "value": "overridden"}]
+        """An excluded guest is not listed, but an old consent may still name it."""
+        edits = [{"variable": "pve_guest_state", "value": "overridden"}]
+        guest = self.story.state.guests.get(self.story.subject)
+        if guest and "terraform" in guest.tags:
+            item = {"vmid": int(guest.vmid), "name": guest.name}
+            edits += [{"variable": "pve_guests", "delete": item}, self._consent("pve_guest_remove", item)]
+        return edits
+
+    def drop_policies(self):
+        """They would refuse much of what follows."""
+        names = [name for name in ("pve_guest_state", "pve_guest_remove_backup_max_age") if name in self.variables]
+        return [{"variable": self.pick(names), "undefine": True}]
 
     def exclude_tag(self):
         self.story.require("pve_guest_exclude_tags" not in self.variables)

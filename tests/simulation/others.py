@@ -111,6 +111,10 @@ class Hands:
         guest = self._guest()
         return self._configure(guest, **{"name" if guest.kind == "qemu" else "hostname": f"renamed{guest.vmid}"})
 
+    def rename_back(self):
+        guest = self._guest()
+        return self._configure(guest, **{"name" if guest.kind == "qemu" else "hostname": f"app{guest.vmid}"})
+
     def exclude(self):
         return self._configure(self._guest(), tags="terraform")
 

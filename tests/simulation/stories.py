@@ -120,7 +120,7 @@ class Story:
         self.runs, self._calm_run = [], None
         self._faults, self._unfinished, self._recovered = [], {}, set()
         self.clones, self.steps, self.retreats = set(), [], []
-        self.subject, self._agenda = None, []
+        self.subject, self._agenda, self._situations = None, [], situations.deal(self, seed)
 
     # -- for the events
 
@@ -311,7 +311,7 @@ class Story:
             last == "plan"
             and has_ended
             and "would fail" in self.last_run.outcome.readable
-            and self.random.random() < 0.6
+            and self.random.random() < 0.7
         ):
             self._skip_runs()
             return "correct"
@@ -328,7 +328,7 @@ class Story:
             return last
         is_settled = world.is_whole and not (is_edited or self.list_drained() or self.list_recovered())
         if is_settled and last != "plan" and self.random.random() < self.layout.get("situations", 0):
-            self._agenda = situations.draw(self)
+            self._agenda = next(self._situations)
             return self._agenda.pop(0)
         if EVENTS[last].then and self.random.random() < (0.9 if last in ("edit", "plan", "correct") else 0.7):
             return self.random.choice(EVENTS[last].then)
@@ -388,9 +388,9 @@ def draw(seed, length):
         [["tank", "nas"], ["tank", "tank", "nas", "thin", "local"], ["tank"], ["nas", "thin"]]
     )
     layout["kinds"] = chance.choice([["vm"], ["vm", "container"], ["vm", "container"]])
-    layout["focus"], layout["git"] = chance.choice(["guests", "recovery", "access"]), chance.random() < 0.4
+    layout["focus"], layout["git"] = chance.choice(["guests", "guests", "access"]), chance.random() < 0.5
     layout["faults"] = chance.choice([0.1, 0.4, 0.7])
-    layout["situations"] = chance.choice([0.3, 0.9, 0.9, 0.9])
+    layout["situations"] = chance.choice([0.4, 0.9, 0.9, 0.9, 0.9])
     return Story(layout, seed).draw(length)
 
 
