@@ -1,8 +1,8 @@
 """Events that chance seldom lines up: something makes a guest special, and then the operator does what that stands against.
 
-A situation is a row of steps about one guest, its subject. A step is the name of an event, perhaps with a variant for its C(draw),
-or "-" for none. Of steps with "|" between them, one is drawn. Those with "&" all happen, in any order: a refusal changes nothing,
-so one preparation serves many. "edit" is followed by a plan and a run, and "draft" is not. An impossible step is left out.
+A situation is a row of steps about one guest, its subject. A step is the name of an event, perhaps with a variant for its
+C(draw), or "-" for none. Of steps with "|" between them, one is drawn. Those with "&" all happen, in any order: a refusal changes
+nothing, so one preparation serves many. "edit" is followed by a plan and a run, "draft" is not. An impossible step is left out.
 """
 
 import itertools
