@@ -93,7 +93,9 @@ def _find_guest(problem: str) -> dict[str, str]:
 
 
 def _list_changes(run: Run) -> list[Any]:
-    return [line for name in run.play for line in _changes(run.host(name))]
+    """The problems of all hosts come last."""
+    lines = [line for name in run.play for line in _changes(run.host(name))]
+    return sorted(lines, key=lambda line: line["kind"] == "problem")
 
 
 def _list_unchanged(run: Run) -> list[dict[str, Any]]:
