@@ -85,9 +85,9 @@ def _mend_cluster(story, text):
 
 
 def _list_advised_edits(story, text):
-    for variable, consent in re.findall(r"set (pve_guest_\w+): \['([^']+)'\]", text):
+    for variable, consent in re.findall(r"(?:add to|set) (pve_guest_\w+): \['([^']+)'\]", text):
         yield {"variable": variable, "value": sorted({*story.checkout.variables.get(variable, ()), consent})}
-    for moment, vmid in re.findall(r"give it rebuild: '([^']+)', and set pve_guest_rebuild: \['(\d+)", text):
+    for moment, vmid in re.findall(r"give it rebuild: '([^']+)', and (?:add to|set) pve_guest_rebuild: \['(\d+)", text):
         yield {"variable": "pve_guests", "set": {"vmid": int(vmid), "rebuild": moment}}
     # docs/recovery.md: the removal of a node "prints the edits for the inventory"
     for variable, _key, item in list_items(story.checkout.variables):
@@ -136,7 +136,7 @@ def _suggest_variables(text):
 def _settle_doubts(story, text):
     """Return whether the text has doubted a withdrawal, and the inventory now says what is meant."""
     settings = {name: [] for name in re.findall(r"If it is not, set (\w+) to an empty value", text)}
-    if not settings and (handles := re.findall(r"To keep it, set pve_untracked: (\[.*?\])", text)):
+    if not settings and (handles := re.findall(r"To keep it, (?:add to|set) pve_untracked: (\[.*?\])", text)):
         settings["pve_untracked"] = sorted({handle for one in handles for handle in json.loads(one)})
     if "may have listed that. Give this one a pve_inventory_name" in text:
         settings["pve_inventory_name"] = story.checkout.directory.name

@@ -106,7 +106,7 @@ class FileSystem:
 
     def consent(self, option: str) -> str:
         """How to give it, for a hint."""
-        return f"set pve_storage_{option}: [{self.name}] (option {option} of the module)"
+        return f"add to pve_storage_{option}: [{self.name}] (option {option} of the module)"
 
     @property
     def groups(self) -> dict[str, tuple[str, ...]]:

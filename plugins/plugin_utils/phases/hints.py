@@ -69,6 +69,8 @@ PHRASES = {
 }
 _SWITCH = re.compile(rf"(?<=\b[Ss]et )({'|'.join(SWITCHES)})\b")
 _REMOVAL = "set allow_remove:"
+# A list of the inventory may have other consents, which "set" would overwrite
+_CONSENT = re.compile(r"\bset (?=(?:pve|pbs)_\w+: \[(?!\]))")
 # Of an answer, and of a line of the plan
 _TEXTS = ("msg", "problems", "warnings", "warned", "change", "subject")
 
@@ -127,7 +129,7 @@ def _reworded(message: object, modules: Collection[str]) -> object:
         text = text.replace("pve_storage_local", "pbs_server_disks")
     if _REMOVAL in text:
         text = _with_removals(text, modules)
-    return text
+    return _CONSENT.sub("add to ", text)
 
 
 def _with_removals(text: str, modules: Collection[str]) -> str:

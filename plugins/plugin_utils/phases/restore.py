@@ -189,7 +189,7 @@ def page(host: Host) -> Work:
     kept = [f"{one['vmid']} {one['name']}".strip() for one in host.result(_PLAN)["kept"]]
     if kept:
         yield Note(
-            f"Not restored, because they exist: {listed(kept)}. To replace one, set pve_restore_replace: ['{kept[0]}']"
+            f"Not restored, because they exist: {listed(kept)}. To replace one, add to pve_restore_replace: ['{kept[0]}']"
         )
 
 

@@ -69,7 +69,7 @@ def describe_removal(resource: Resource, grants: Mapping[Grant, Item]) -> str:
         lines.append(
             f"To remove that, list the groups that stay, and run once with {resource.state_variable}: replaced"
         )
-    return "\n".join([*lines, f"To keep it, set pve_untracked: {handles}"])
+    return "\n".join([*lines, f"To keep it, add to pve_untracked: {handles}"])
 
 
 def end_grants(

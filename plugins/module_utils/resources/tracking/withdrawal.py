@@ -86,7 +86,7 @@ class Withdrawal:
             handles = json.dumps(sorted(grant.handle for grant in keys), ensure_ascii=False)
             problem = f"{_name(keys)} has left the inventory, but {reason}"
             self._note_doubt(
-                Finding("pve_security_ssh_keys", problem, f"To go on anyway, set pve_untracked: {handles}")
+                Finding("pve_security_ssh_keys", problem, f"To go on anyway, add to pve_untracked: {handles}")
             )
         else:
             self._ended |= keys

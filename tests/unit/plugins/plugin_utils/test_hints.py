@@ -46,7 +46,13 @@ def test_refused_removal_names_the_variable(module, state):
     line = {"id": "a.b", "kind": "problem", "change": refusal.value.fields["problems"][0]}
     plan = hints.with_variables("planned_changes", {"steps": [{"id": "a.b", "modules": config}]}, {"planned": [line]})
     for text in (answer["msg"], answer["problems"][0], plan["planned"][0]["change"]):
-        assert f"set {hints.REMOVALS[module]}: ['700" in text
+        assert f"add to {hints.REMOVALS[module]}: ['700" in text
+
+
+@pytest.mark.parametrize("option", ["allow_rebuild", "ignore_volumes"])
+def test_consent_is_added_to_its_list(option):
+    assert hints.reworded("vm", f"set {option}: ['7 old']") == f"add to {hints.SWITCHES[option]}: ['7 old']"
+    assert hints.reworded("vm", "set allow_lockout: true") == "set pve_firewall_allow_lockout: true"
 
 
 @pytest.mark.slow

@@ -68,7 +68,7 @@ def test_extension(before, one, expected, after):
 def test_consent_names_the_pool(allowed):
     assert refusal(pool("A"), shelf("A"), item("ABCD", "raid10", allowed)) == (
         "config[tank].devices: the run would attach B as a mirror of A and add C, D as a mirror vdev, which cannot be"
-        " undone. If that is intended, set pve_storage_allow_extend: [tank] (option allow_extend of the module)"
+        " undone. If that is intended, add to pve_storage_allow_extend: [tank] (option allow_extend of the module)"
     )
 
 
@@ -143,7 +143,7 @@ def test_first_special_vdev_requires_consent(allowed):
     one = item("AB", "mirror", allowed, special=[C, link("D")], log=[link("E")], cache=[link("F")])
     problem = refusal(pool("mirror:AB"), shelf("mirror:AB"), one)
     assert "would add C, D as a special vdev" in problem
-    assert "set pve_storage_allow_extend: [tank]" in problem
+    assert "add to pve_storage_allow_extend: [tank]" in problem
     assert plan(FakeApi(), Shelf("", "ABCDEF"), [one]).warnings == []
 
 

@@ -64,12 +64,14 @@ def test_exported_pool_is_imported_by_its_guid(node, tmp_path):
 
 
 def test_import_needs_the_name_of_the_pool(node):
-    assert "is not imported. To import it, set pve_storage_allow_import: [tank]" in node.refusal(allow_import=["other"])
+    assert "is not imported. To import it, add to pve_storage_allow_import: [tank]" in node.refusal(
+        allow_import=["other"]
+    )
 
 
 def test_pool_of_another_host_needs_force(node):
     node.disks.cli.answers[SCAN] = listing(status=FOREIGN)
-    assert "If no other host uses it, set pve_storage_force_import: [tank]" in node.refusal(**ALLOW)
+    assert "If no other host uses it, add to pve_storage_force_import: [tank]" in node.refusal(**ALLOW)
     assert node.run(**FORCE)[0] == "import ZFS pool tank, even if another host has not exported it"
     assert node.disks.cli.asked[-1] == f"{SCAN} -f 77"
 
