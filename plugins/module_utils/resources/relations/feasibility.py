@@ -110,6 +110,8 @@ def _check_bridge(view: ClusterView, picture: Picture, obstacle: Obstacle, place
 
 def _describe_lack(view: ClusterView, picture: Picture, obstacle: Obstacle, place: str, *, is_refused: bool) -> Finding:
     problem = obstacle.text
+    if obstacle.hint == INACTIVE_HINT and (others := view.list_nodes_with(obstacle.name)):
+        problem += f", only on {listed(others)}"
     if obstacle.name not in picture.added and picture.starts:
         problem = f"{'cannot' if is_refused else 'may not'} start, because {problem}"
     finding = Finding(place, problem, obstacle.hint or ADD_OR_MOVE, warning=not is_refused, pending=True)
