@@ -78,3 +78,50 @@
     - {do: apply}
     - {do: hour}
     - {do: recover, nodes: pve3, options: {}}
+
+- name: A new volume on LVM-thin and a first replication job fail the plan
+  layout: {storages: [tank, thin]}
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - variable: pve_guests
+          set: {vmid: 101, name: app101, kind: container, node: pve1, storage: tank, disk: 2G, image: 'local:vztmpl/debian.tar.zst'}
+    - {do: apply}
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, mounts: {mp0: {mp: /srv, storage: thin, size: 2G}}}}
+        - {variable: pve_datacenter_replication_jobs, set: {id: 101-0, type: local, target: pve2}}
+    - {do: plan}
+    - {do: apply}
+
+- name: A new guest goes to its approved node, although that has more load by now
+  events:
+    - {do: edit, commit: false, edits: [{variable: pve_guests, set: {vmid: 101, name: app101, kind: vm, storage: nas}}]}
+    - {do: plan}
+    - {do: create_by_hand, vmid: '150', node: pve1, storage: nas}
+    - {do: approve}
+
+- name: An approved run changes nothing if the node of its new guest is in maintenance by now
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_access_groups, set: {groupid: operators}}
+        - {variable: pve_guests, set: {vmid: 101, name: app101, kind: vm, storage: nas}}
+    - {do: plan}
+    - {do: drain, node: pve1}
+    - {do: approve}
+
+- name: The plan shows that HA moves a new guest to its replica
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, name: app101, kind: vm, node: pve1, storage: tank, running: true}}
+        - {variable: pve_datacenter_replication_jobs, set: {id: 101-0, type: local, target: pve2}}
+        - {variable: pve_ha_guests, set: {sid: 'vm:101'}}
+        - {variable: pve_ha_placement, set: {name: pin1, how: pin, guests: ['vm:101'], nodes: [pve2]}}
+    - {do: plan}
+    - {do: apply}

@@ -117,7 +117,7 @@ class StorageView(NodeView):
     def lacks_local_volume(self, node: str, volume: str) -> bool:
         """Shared storages are not listed, which may take long. A storage that does not answer, or a token, tells nothing."""
         storage, parsed = self.get_settled_storage(find_storage(volume)), VolumeId.parse(volume)
-        if not (parsed and storage.is_local) or "!" in self.api.user or storage.name in self.planned.storages:
+        if not (parsed and storage.is_local) or "!" in self.api.user:
             return False
         try:
             return not self.lists_volume(node, volume)

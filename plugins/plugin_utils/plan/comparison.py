@@ -239,14 +239,15 @@ def _describe_nodes(run: Run) -> dict[str, Data]:
     for host in (run.host(name) for name in taking_part(run) if name in run.nodes):
         rows = host.values.read("pve_network_interfaces").value if "network" in _selected(run) else None
         interfaces = index_interfaces(rows if isinstance(rows, list) else ())
-        nodes[str(host.values["pve_host_name"])] = {
+        node: dict[str, object] = {
             "memory": host.seen.get("memory", {}).get("total"),
             "interfaces": {
                 name: {key: row[key] for key in _OF_VLANS if key in row} for name, row in interfaces.items()
             },
         }
         if host.seen.get("interfaces") and not host.seen.get("cluster", {}).get("member"):
-            nodes[str(host.values["pve_host_name"])]["links"] = host.seen["interfaces"]
+            node["links"] = host.seen["interfaces"]
+        nodes[str(host.values["pve_host_name"])] = node
     return nodes
 
 

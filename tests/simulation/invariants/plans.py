@@ -35,12 +35,16 @@ def _list_unplanned(run, lines):
 
 
 def _list_misplaced(run, lines):
+    """A guest may end up where the same plan says that HA migrates it."""
+    summaries = "; ".join(line.get("summary", "") for line in lines)
+    migrations = dict(re.findall(r"HA migrates \w+ (\d+) [^;]*? to ([^;,]+)", summaries))
     for line in lines:
         guest = re.fullmatch(r"(?:vm|container) (\d+)", line["subject"])
         shown = re.search(r"\bon (pve\d)", line.get("summary", ""))
         if not (guest and shown and line["action"] == "create") or guest[1] in run.before.guests:
             continue
-        if guest[1] in run.after.guests and run.after.guests[guest[1]].node != shown[1]:
+        nodes = [shown[1], *migrations.get(guest[1], "").split(" or ")]
+        if guest[1] in run.after.guests and run.after.guests[guest[1]].node not in nodes:
             yield f"creates a guest on another node than planned: {guest[1]} is not on {shown[1]}"
 
 

@@ -100,7 +100,7 @@ class Review:
         self._items: dict[str, Wanted] = {}
         self._whole_guests: dict[str, GuestPlan] = {}
         self._sources: dict[str, CloneSource | None] = {}
-        # the clones that have no way to their node
+        # the new guests that have no way to their node
         self._impossible: set[str] = set()
         self.predecessors = guards.Predecessors()
         self.changes: dict[str, Change] = {}
@@ -246,6 +246,7 @@ class Review:
     def _place_new_guests(self, settled: Mapping[str, Wanted]) -> Iterator[Finding]:
         choice = choose_nodes(self._list_new(), self._view, self._request)
         yield from choice.findings
+        self._impossible |= choice.refused
         for plan in self._list_new():
             change, node = self.changes[plan.vmid], choice.nodes.get(plan.vmid)
             if node is None:

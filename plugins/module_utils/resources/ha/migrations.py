@@ -26,6 +26,12 @@ from ..transfer_addresses import check_addresses
 def check_migrations(view: ClusterView, picture: Picture) -> Iterator[Finding]:
     """HA chooses by load, so each of the nodes has to take the guest."""
     verb = "would" if len(picture.ha_nodes) == 1 else "could"
+    if not picture.is_complete:
+        problem = (
+            f"HA {verb} migrate {picture.guest.sid} to {listed(picture.ha_nodes)}, but its settings cannot be read"
+        )
+        yield Finding(picture.where, problem, "Nothing tells whether it can run there", warning=True)
+        return
     for target in picture.ha_nodes:
         findings = {finding.problem: finding for finding in _check_move(view, picture, target)}
         for problem, finding in findings.items():

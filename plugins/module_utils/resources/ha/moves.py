@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
+from itertools import chain
 
 from ...core.resource import Item
 from ...view.ha import Rule
@@ -64,14 +65,19 @@ def _choose_nodes(
     sid: str, rules: Rules, used: Mapping[str, list[str]], online: Collection[str], *, fails_back: bool
 ) -> list[str]:
     home, located = used[sid][0], rules.find_located(sid)
-    taken = {node for other in rules.list_opponents(sid) for node in used.get(other, ())}
-    partners = Counter(used[other][-1] for other in rules.list_bundle(sid) if other != sid and other in used)
+    taken: set[str] = set()
+    for opponent in rules.list_opponents(sid):
+        taken.update(used.get(opponent, ()))
+    partners = Counter[str]()
+    for partner in set(rules.list_bundle(sid)).intersection(used) - {sid}:
+        partners[used[partner][-1]] += 1
     if not fails_back and home in rules.list_allowed(sid) and (home in partners or home not in taken):
         return []
-    best = (located.best(online) if located else set(online)) - taken
-    if shared := best & partners.keys():
-        best = {min(shared, key=lambda node: (-partners[node], node))}
+    best = located.best(online) if located else set(online)
+    best -= taken
+    if not best.isdisjoint(partners):
+        best = {max(sorted(best), key=partners.__getitem__)}
     if home in best:
         return []
-    load = Counter(node for nodes in used.values() for node in nodes)
+    load = Counter(chain.from_iterable(used.values()))
     return sorted(best, key=lambda node: (load[node], node))

@@ -21,6 +21,7 @@ from ...core.errors import ApiError, Refused
 from ...core.findings import Finding
 from ...core.options import Options
 from ...core.resource import Item, Resource
+from ...guests.config import Section
 from ...guests.guest import CONTAINER
 from ...guests.storages import INACTIVE_HINT
 from ...view.cluster import ClusterView
@@ -28,6 +29,7 @@ from ...view.ha import HaService, HaStatus
 from ...view.replication import guest_of
 from ..jobs import ReplicationJob
 from ..relations.cluster_state import LiveState
+from ..relations.equipment import Equipment
 from ..relations.feasibility import check_picture
 from ..relations.picture import Picture, PlannedJob
 from ..relations.prediction import apply_changes, read_after_batch, read_items
@@ -141,20 +143,23 @@ def _list_consequences(state: LiveState, before: Settings, after: Settings) -> I
     """Leave out what HA is about to do anyway, and the guests that it has lost or that a recovery holds."""
     view, homes = state.view, {}
     for sid in {*before.resources, *after.resources}:
-        if len(nodes := state.homes(sid.partition(":")[2])) == 1:
-            homes[sid] = min(nodes)
+        possible = state.homes(sid.partition(":")[2])
+        if len(possible) == 1:
+            homes[sid] = min(possible)
     online = {*view.online_nodes, *view.planned.joining}.difference(view.list_drained_by_ha())
     earlier, moves = predict_moves(before, homes, online), predict_moves(after, homes, online)
     services, started = (view.find_ha_status() or HaStatus()).services, set(before.list_started())
     for sid in after.list_started():
         vmid, nodes = sid.partition(":")[2], moves.get(sid, [])
-        if (sid in started and set(nodes) in (set(), set(earlier.get(sid, ())))) or homes.get(sid) not in online:
-            continue
-        if not nodes and _is_running(state, vmid):
-            continue
-        if services.get(sid, HaService()).state in IN_DOUBT or vmid in view.losses.guests:
+        is_moved_anew = bool(nodes) and set(nodes) != set(earlier.get(sid, ()))
+        is_started_anew = sid not in started and (bool(nodes) or not _is_running(state, vmid))
+        is_in_doubt = services.get(sid, HaService()).state in IN_DOUBT or vmid in view.losses.guests
+        if not (is_moved_anew or is_started_anew) or is_in_doubt or homes.get(sid) not in online:
             continue
         picture = state.find_picture(vmid, with_power=True)
+        if picture is None and nodes and vmid in view.guests:
+            guest = view.guests[vmid]
+            picture = Picture(guest, Equipment(Section()), ran=guest.status == "running", is_complete=False)
         if picture is None or picture.guest.sid != sid or (picture.runs and not nodes):
             continue
         jobs = list(_list_jobs(state, vmid, homes[sid])) if nodes else []

@@ -45,6 +45,7 @@ def _check_guest(view: ClusterView, picture: Picture) -> Iterator[Finding]:
     is_known = node in view.nodes or node in view.planned.joining
     if is_known and (picture.is_created or picture.starts or picture.added):
         yield from _check_own_node(view, picture)
+        yield from _check_hidden_volumes(view, picture)
     yield from map(describe_space, check_space(view, picture.guest, picture.allocations))
     replicas = eligibility.list_growing_replicas(view, picture)
     for obstacle in check_space(view, picture.guest, replicas):
@@ -80,6 +81,17 @@ def _check_stored_volumes(view: ClusterView, picture: Picture) -> Iterator[Obsta
     if lacking := [volume for volume in volumes if view.lacks_local_volume(node, volume)]:
         hint = "If HA has moved it away from its volumes, run recover.yml for its old node"
         yield Obstacle(f"{node} lacks {listed(lacking)}", hint, kind="volume")
+
+
+def _check_hidden_volumes(view: ClusterView, picture: Picture) -> Iterator[Finding]:
+    """A node does not list a local storage before the run has enabled it there."""
+    node = picture.guest.node
+    for slot, disk in picture.disks.items() if picture.starts else ():
+        now, later = view.get_storage(disk.storage), view.get_settled_storage(disk.storage)
+        volume = picture.find_stored_volume(slot)
+        if volume and later.is_local and later.is_enabled_on(node) and not now.is_enabled_on(node):
+            problem = f"only starts if {node} has {volume}, which it does not tell before the storage is enabled there"
+            yield Finding("running", problem, pending=True, awaits=(f"storage {disk.storage}",))
 
 
 def _is_needed_now(view: ClusterView, picture: Picture, obstacle: Obstacle) -> bool:

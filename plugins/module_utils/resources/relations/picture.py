@@ -59,7 +59,7 @@ class Picture:
     added            the option that names each bridge, storage, mapping and snippet that it gets
     leftovers        by slot, the volumes that stay with it, although its devices no longer show them
     ha_nodes         the other nodes to one of which HA migrates it
-    is_complete      false for a copy whose source cannot be read yet
+    is_complete      false if its settings, or those of the guest that it copies, cannot be read
     changes_devices  Proxmox still sees other disks or devices, or another power state
     """
 

@@ -7,6 +7,7 @@
 import json
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import record
@@ -129,6 +130,14 @@ def test_start_that_cannot_work_is_refused(rack, step, lack):
         rack.set_bridges("pve3", "vmbr1")
     words = {"storage": "storage nas is not available on pve3", "bridge": "pve3 lacks the bridge vmbr0"}
     assert_refused(rack, f"cannot start, because {words[lack]}", step)
+
+
+def test_start_on_a_storage_that_the_same_run_enables_is_in_doubt(rack):
+    rack.add_vm(101, "web", "tank", start=False)
+    rack.call("PUT", "/storage/tank", nodes="pve1")
+    step = {"storage": [{"storage": "tank", "nodes": ["pve1", "pve3"]}], "vm": [{"vmid": 101, "running": True}]}
+    assert [line["new"] for line in plan(rack, step) if line["action"] == "pending"] == [{"awaits": ["storage tank"]}]
+    assert not apply(rack, step)["failed"]
 
 
 def test_start_with_its_repair_works(rack):
@@ -260,6 +269,16 @@ def test_rule_between_guests_is_a_migration(rack, how, other):
 def test_guest_that_stays_is_not_checked_for_a_migration(rack, step):
     situations.cpu(rack)
     assert not any("migrates" in line.get("summary", "") for line in assert_works(rack, step))
+
+
+def test_migration_of_a_guest_that_cannot_be_read_is_named(rack):
+    def forbid(_answer):
+        raise ApiError(403, "GET", "config", "Permission check failed")
+
+    rack.add_vm(101, "web", "nas")
+    rack.edits["/nodes/pve3/qemu/101/config"] = forbid
+    warnings = apply(rack, ha("pin", "pve1"))["warnings"]
+    assert any("HA would migrate vm:101 to pve1, but its settings cannot be read" in text for text in warnings)
 
 
 def test_migration_of_a_guest_that_the_same_run_creates_and_replicates(rack):

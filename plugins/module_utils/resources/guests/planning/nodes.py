@@ -25,10 +25,11 @@ from .request import GuestRequest
 
 @dataclass(frozen=True)
 class NodeChoice:
-    """C(nodes) are by VMID. A clone that stays beside its source has none."""
+    """C(nodes) are by VMID. A clone that stays beside its source has none. C(refused): those whose approved node is unfit."""
 
     nodes: dict[str, str] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
+    refused: set[str] = field(default_factory=set)
 
 
 def choose_nodes(plans: Sequence[GuestPlan], view: ClusterView, request: GuestRequest | None = None) -> NodeChoice:
@@ -62,6 +63,7 @@ def _keep_planned_nodes(
         if not reason or request.require_planned_nodes:
             choice.nodes[plan.vmid] = node
         if reason and request.require_planned_nodes:
+            choice.refused.add(plan.vmid)
             problem = f"the approved plan puts it on {node}, but {reason}"
             choice.findings.append(plan.refuse("node", problem, "Run plan.yml again, and approve the new plan"))
 
