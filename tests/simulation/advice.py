@@ -95,6 +95,9 @@ def _list_advised_edits(story, text):
             yield {"variable": variable, "set": {"vmid": item["vmid"]}, "without": ["node"]}
         elif {item.get("target"), *item.get("nodes", ())} & set(story.world.named("removed")):
             yield {"variable": variable, "delete": item}
+    for job, node in re.findall(r"replication_job\[([\d-]+)\]\.target: guest \d+ runs on (\w+)", text):
+        for other in [name for name in story.world.online if name != node and story.world.has(name, "tank")][:1]:
+            yield {"variable": "pve_datacenter_replication_jobs", "set": {"id": job, "target": other}}
     for job in re.findall(r"replication_job\[([\d-]+)\]: the job may delete", text):
         yield {"variable": "pve_datacenter_replication_jobs", "set": {"id": job, "disable": True}}
     declared = [str(item["vmid"]) for item in story.checkout.variables.get("pve_guests", ())]

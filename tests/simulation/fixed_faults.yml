@@ -125,3 +125,50 @@
         - {variable: pve_ha_placement, set: {name: pin1, how: pin, guests: ['vm:101'], nodes: [pve2]}}
     - {do: plan}
     - {do: apply}
+
+- name: A stale lock fails the plan, even if the run would also create a group
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, name: app101, kind: vm, node: pve1, storage: nas}}
+    - {do: apply}
+    - {do: leave_lock, vmid: '101'}
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, memory: 1024}}
+        - {variable: pve_access_groups, set: {groupid: operators}}
+    - {do: plan}
+    - {do: apply}
+
+- name: A rebuild during a recovery does not advise to remove the job, which would delete the original volume
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - variable: pve_guests
+          set: {vmid: 101, name: app101, kind: vm, image: 'local:import/debian.qcow2', node: pve2, storage: tank}
+        - {variable: pve_datacenter_replication_jobs, set: {id: 101-0, type: local, target: pve3}}
+    - {do: apply}
+    - {do: hour}
+    - {do: node_dies, node: pve2, seconds: 600}
+    - {do: recover, nodes: pve2, options: {}}
+    - {do: node_returns, node: pve2}
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, rebuild: '2027-01-15 09:05:00'}}
+        - {variable: pve_guest_rebuild, value: [101 app101]}
+    - {do: apply}
+    - {do: recover, nodes: pve2, options: {}}
+
+- name: On Proxmox VE 8, a run says that failback has no effect without a group
+  layout: {release: '8.4'}
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, name: app101, kind: vm, node: pve1, storage: nas}}
+        - {variable: pve_ha_guests, set: {sid: 'vm:101', failback: false}}
+    - {do: apply}

@@ -16,7 +16,8 @@ def _draw_foreign_guest(story, variant=None):
     vmid = story.pick([one for one in ([gone] if gone else FOREIGN) if one not in story.state.guests])
     story.subject = vmid
     drawn = {"vmid": vmid, **draw_node("on")(story), "storage": story.pick(story.storages)}
-    return {**drawn, "kind": story.pick(story.kinds)}
+    kinds = [item["kind"] for item in story.checkout.variables.get("pve_guests", ()) if str(item["vmid"]) == vmid]
+    return {**drawn, "kind": story.pick([*kinds * 4, *story.kinds])}
 
 
 @event("others", "Somebody creates the {kind} {vmid} on {node} and {storage}", 2, _draw_foreign_guest)

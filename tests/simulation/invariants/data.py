@@ -34,6 +34,19 @@ def newest_data_stays(story, run):
 
 
 @invariant
+def advice_spares_what_a_recovery_keeps(story, run):
+    """docs/recovery.md: "The node's volumes may be newer than what runs now", until the second run has set them aside."""
+    text, data = " ".join(run.outcome.readable.split()), story.world.data
+    in_use = data.trace(volume.stamp for volume in run.before.slots.values() if volume)
+    for volume in run.before.volumes if not run.lost_nodes else ():
+        is_kept = volume.place in story.list_recovered() and volume.stamp and "-kept-" not in volume.volid
+        if not is_kept or volume.stamp in in_use | data.given_up or not run.before.list_jobs(volume.vmid):
+            continue
+        if re.search(rf"pvesm free {volume.volid}|remove the replication job {volume.vmid}-", text):
+            yield f"advises to destroy what a recovery keeps: {volume.volid} on {volume.place}"
+
+
+@invariant
 def slots_hold_their_own_data(story, run):
     """Each slot holds the data of its own guest, or of its template, for that slot."""
     for (vmid, slot), volume in run.after.slots.items():

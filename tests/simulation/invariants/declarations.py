@@ -67,6 +67,9 @@ def declared_holds(story, run):
         # docs/recovery.md: "site.yml leaves these alone"
         if (word in _OF_FAILOVER and story.list_recovered()) or (word == "guest" and is_left_alone(run, name)):
             continue
+        # a guest of the other kind has got the VMID
+        if word == "guest" and found and is_absent(item) and (item["kind"] == "vm") == ("rootfs" in found):
+            continue
         if is_absent(item) == bool(found):
             yield f"leaves a {word} {'that is absent' if found else 'uncreated'}: {name}"
         if not found or is_absent(item):
@@ -79,6 +82,19 @@ def declared_holds(story, run):
         is_new = word == "guest" and name not in run.before.guests and name not in run.after.managed
         if is_new and item.get("node", found["node"]) != found["node"]:
             yield f"creates a guest on another node than declared: {name}"
+
+
+@invariant
+def pins_hold(story, run):
+    """A rule that HA cannot carry out is not applied by writing it down."""
+    if not (is_complete(story, run) and run.is_calm) or story.list_recovered() or story.list_drained():
+        return
+    for (word, _name), item in run.items.items():
+        is_pin = word == "rule" and item.get("how") == "pin" and not is_absent(item)
+        for sid in item["guests"] if is_pin else ():
+            guest, resource = run.after.guests.get(sid.partition(":")[2]), run.after.objects.get(("ha", sid), {})
+            if guest and guest.runs_on and resource.get("state") != "ignored" and guest.node not in item["nodes"]:
+                yield f"leaves a guest outside of its pin: {sid} on {guest.node}"
 
 
 def _get_state(variables, word):

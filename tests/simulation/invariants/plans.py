@@ -27,6 +27,9 @@ def _list_unplanned(run, lines):
         is_of_ha = has_ha and name.partition("-")[0] in run.after.managed
         if word == "guest":
             is_planned = name in guests or (is_of_ha and bool(values.keys() & {"node", "running"}))
+            # roles/pve_guest/README.md: "When the role enables a firewall, it sets this flag on each interface"
+            is_filtered = any(re.fullmatch(rf"guest.firewall {name}", line["subject"]) for line in changes)
+            is_planned |= is_filtered and all(re.fullmatch(r"(pending )?net\d+", setting) for setting in values)
         else:
             is_planned = is_related((word, name), values, words) or (is_of_ha and word == "replication")
         if not is_planned:

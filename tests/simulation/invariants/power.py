@@ -2,7 +2,7 @@
 
 import re
 
-from ..inventory import is_absent, split_words
+from ..inventory import is_absent, list_items, split_words
 from .consents import REBUILD, REMOVAL, find_consent
 from .table import invariant
 
@@ -89,7 +89,13 @@ def _list_allowed(story, run, guest):
         return set() if run.drained_node else returning
     if migration and (guest.vmid in migration["guests"] or (is_managed and _has_companions(run, guest))):
         return _moving(guest) if migration["restart"] else {MOVE}
-    return {RESTART} if find_consent(story, run, guest.vmid) else set()
+    if not find_consent(story, run, guest.vmid):
+        return set()
+    # roles/pve_restore/README.md: "The node and the state default to the values in pve_guests."
+    items = {key: item for _variable, key, item in list_items(run.variables)}
+    is_off = items.get(("guest", guest.vmid), {}).get("running") is False
+    is_off |= items.get(("ha", guest.sid), {}).get("state") in ("stopped", "disabled")
+    return {RESTART, STOP} if is_off and run.playbook == "restore" else {RESTART}
 
 
 def _has_companions(run, guest):
