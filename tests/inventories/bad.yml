@@ -2865,6 +2865,15 @@
     - >-
       pve1, pve2, pve3: pve_access_tokens[bob@pve!laptop]: bob@pve!laptop has no permissions. Grant it a role, or set
       privsep: false
+- name: a token without a role, in a list of the user's own
+  set:
+    pve.pve_access_users: [{userid: bob@pve}]
+    pve.team_tokens: [{tokenid: bob@pve!laptop, secret_file: /etc/pve/priv/laptop.token}]
+    pve.pve_access_tokens: "{{ team_tokens }}"
+  warnings:
+    - >-
+      pve1, pve2, pve3: pve_access_tokens[bob@pve!laptop]: bob@pve!laptop has no permissions. Grant it a role, or set
+      privsep: false
 - name: a password that differs each time
   set:
     pve.pve_access_users:

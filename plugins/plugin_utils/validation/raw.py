@@ -24,6 +24,8 @@ _VAULTED = frozenset({"AnsibleVaultEncryptedUnicode", "EncryptedString"})
 _WORD = re.compile(r"\w+")
 # They hold all other variables
 _OF_ANSIBLE = ("vars", "hostvars")
+# What names a token, even in a list whose own name suggests secrets. In a header, "=" and the secret follow the ID.
+_OF_TOKEN = {"tokenid": re.compile(r"[^\s:=!]+@[\w.-]+![\w.-]+"), "secret_file": re.compile(r"(/[\w.@!-]+){2,}")}
 
 
 @dataclass
@@ -123,12 +125,20 @@ def secrets(variables: dict[str, object], options: Mapping[str, Any], seen: dict
                 left += [(item, options, secret) for item in value]
                 continue
             for key, item in value.items():
+                if _names_token(key, item):
+                    continue
                 option = options.get(key, {})
                 left.append((item, option.get("options", {}), secret or option.get("no_log", looks_secret(str(key)))))
         elif (secret and value is not None and not isinstance(value, bool)) or type(value).__name__ in _VAULTED:
             # without its key it cannot be shown either
             with contextlib.suppress(AnsibleError):
                 yield from filter(None, [str(value)])
+
+
+def _names_token(key: object, value: object) -> bool:
+    if key not in _OF_TOKEN or type(value).__name__ in _VAULTED or not isinstance(value, str):
+        return False
+    return bool(_OF_TOKEN[str(key)].fullmatch(value))
 
 
 def plain(value: Any) -> Any:
