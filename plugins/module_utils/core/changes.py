@@ -12,7 +12,7 @@ from typing import Any
 
 from . import unknown, wording
 from .effects import Declared
-from .errors import Refused
+from .errors import ProxmoxError, Refused
 from .findings import Finding, Invalid, listed
 from .grouping import collecting
 from .identifiers import has_dot_segment
@@ -280,6 +280,12 @@ def refuse(findings: Sequence[Finding]) -> None:
     """One error for all findings, so that a user corrects an inventory once."""
     if findings:
         raise Refused(findings)
+
+
+def require_applied(findings: Sequence[Finding], result: Mapping[str, Any]) -> None:
+    """C(result): that of the module, which has made all its changes."""
+    if findings:
+        raise ProxmoxError("\n".join(f"{one}." for one in dict.fromkeys(findings)), **result)
 
 
 def judge(module: Any, findings: Iterable[Finding]) -> None:

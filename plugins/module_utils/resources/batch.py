@@ -15,17 +15,18 @@ from ansible.module_utils.common.arg_spec import ModuleArgumentSpecValidator
 from ..api.client import Client
 from ..api.connection import Api
 from ..core.absence import contradictions
-from ..core.changes import refuse
+from ..core.changes import refuse, require_applied
+from ..core.dict_options import as_dict
 from ..core.errors import ConnectionLost, InputError, ProxmoxError, Refused, collected
 from ..core.findings import Finding, did_you_mean
 from ..core.resource import Resource
 from . import postponing
 from .index import DEFINITIONS
 from .relations.state import Forecast
-from .run import ResourceModule, as_dict, require_applied
 
 if TYPE_CHECKING:
     from . import shipped
+    from .run import ResourceModule
 
 _ALL = frozenset(DEFINITIONS)
 # Like DEFINITIONS, so that only a host that configures HA gets this code

@@ -14,12 +14,24 @@ from functools import cached_property
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.common.validation import check_type_dict
 
 from ..api.client import CONNECTION_SPEC, Client, asking
 from ..api.connection import Api, failure_reason
 from ..core.absence import Listing, contradictions
-from ..core.changes import Change, Present, Wanted, declared, judge, null, outcome, read_present, read_wanted, refuse
+from ..core.changes import (
+    Change,
+    Present,
+    Wanted,
+    declared,
+    judge,
+    null,
+    outcome,
+    read_present,
+    read_wanted,
+    refuse,
+    require_applied,
+)
+from ..core.dict_options import as_dict
 from ..core.errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
 from ..core.findings import Finding, listed
 from ..core.grouping import Sentence, collecting
@@ -69,14 +81,6 @@ def written(resource: Resource, config: Any) -> tuple[Any, list[set[str]]]:
     # Ansible refuses null where there are choices; left out, it comes back as None
     items = [{k: v for k, v in item.items() if v is not None} if isinstance(item, dict) else item for item in items]
     return (items if isinstance(config, list) else items[0]), given
-
-
-def as_dict(value: Any) -> Any:
-    """What Ansible would make of a text where it expects a dict, and other values as they are."""
-    try:
-        return check_type_dict(value) if isinstance(value, str) else value
-    except TypeError:  # which Ansible words itself
-        return value
 
 
 class ResourceModule:
@@ -634,12 +638,6 @@ class Run:
             if rest := self.planner.leftover(item, before.get(item.key), after.get(item.key)):
                 findings.append(item.finding("", f"still differs after the change: {rest}", _UNAPPLIED))
         return findings
-
-
-def require_applied(findings: Sequence[Finding], result: Mapping[str, Any]) -> None:
-    """C(result): that of the module, which has made all its changes."""
-    if findings:
-        raise ProxmoxError("\n".join(f"{one}." for one in dict.fromkeys(findings)), **result)
 
 
 def _staying(wanted: Sequence[Wanted]) -> list[Wanted]:

@@ -60,7 +60,9 @@ def _unused(module: str, arguments: Mapping[str, Any]) -> list[str]:
     osd_states = {(step["modules"].get("ceph_osd") or {}).get("state") for step in arguments["steps"]}
     names = {name for step in arguments["steps"] for name in step["modules"]}
     of_cluster = "ha" in names or any(not name.startswith("pbs_") for name in batch.runners(names))
+    has_resources = of_cluster or batch.runners(names) or arguments.get("tracking")
     return [
+        *(() if has_resources else ("module_utils.resources.run", "module_utils.resources.relations.prediction")),
         *(() if of_cluster else ("module_utils.resources.relations.cluster_state",)),
         *(() if "absent" in osd_states else ("module_utils.ceph.osd.removal", "module_utils.ceph.osd.neighbors")),
         *(() if excludes else ("module_utils.resources.exclusion",)),

@@ -21,7 +21,6 @@ from ...core.findings import Finding
 from ...core.grouping import collecting
 from ...core.resource import Item, Resource
 from ..cluster import Guest
-from .prediction import read_items
 
 
 class Items(Protocol):
@@ -111,5 +110,8 @@ class LiveItems:
         if (resource.since or resource.until) and not resource.known_in(self._api.client.version):
             return {}
         if resource not in self._items:
+            # only a call with resources gets this file (shipping/subjects.py)
+            from .prediction import read_items
+
             self._items[resource] = read_items(self._api, resource())
         return self._items[resource]

@@ -27,9 +27,9 @@ def plan_code(*names):
 @pytest.mark.parametrize(
     ("names", "most_lines", "foreign"),
     [
-        (NODE, 23_000, ("resources.guests", "resources.access", "resources.sdn", "resources.pbs", "resources.ha")),
+        (NODE, 22_000, ("resources.guests", "resources.access", "resources.sdn", "resources.pbs", "resources.ha")),
         (SERVER, 14_000, ("resources.guests.vm", "resources.sdn", "resources.firewall", "ceph.mon", "cluster.join")),
-        ("guest_system", 11_500, ("resources.guests", "resources.pbs", "ceph", "cluster")),
+        ("guest_system", 11_000, ("resources.guests", "resources.pbs", "ceph", "cluster")),
     ],
     ids=["node", "server", "guest"],
 )
@@ -44,6 +44,12 @@ def test_host_gets_only_its_subjects(names, most_lines, foreign):
 def test_tracked_kinds_bring_what_their_files_import(kind):
     files = subjects.code("planned_changes", {"steps": [], "tracking": [{"kinds": [kind]}]})
     assert "module_utils.resources.relations.cluster_state" in files
+
+
+@pytest.mark.parametrize(("name", "is_needed"), [("guest_system", False), ("pbs_user", True), ("ha", True)])
+def test_only_resources_bring_their_engine(name, is_needed):
+    engine = {"module_utils.resources.run", "module_utils.resources.relations.prediction", "module_utils.core.plan"}
+    assert engine & plan_code(name).keys() == (engine if is_needed else set())
 
 
 def test_modules_without_work_are_left_out():
