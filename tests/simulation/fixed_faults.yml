@@ -172,3 +172,19 @@
         - {variable: pve_guests, set: {vmid: 101, name: app101, kind: vm, node: pve1, storage: nas}}
         - {variable: pve_ha_guests, set: {sid: 'vm:101', failback: false}}
     - {do: apply}
+
+- name: A pin is refused if it would make HA move a running guest to a node without its bridge
+  layout: {lacks: {vmbr1: pve3}}
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, name: app101, kind: vm, node: pve1, storage: nas, bridge: vmbr1}}
+        - {variable: pve_ha_guests, set: {sid: 'vm:101'}}
+    - {do: apply}
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_ha_placement, set: {name: pin1, how: pin, guests: ['vm:101'], nodes: [pve3]}}
+    - {do: plan}
+    - {do: apply}
