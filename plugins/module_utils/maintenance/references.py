@@ -62,7 +62,7 @@ def _replication(api: Api, node: str, places: Mapping[int, str]) -> Iterator[Edi
             continue
         yield Edit(f"replication job {job.id}", "delete", f"{JOBS}/{job.id}", {"force": True})
         if job.vmid not in places and (volumes := view.find_replica_volumes(job.target, job.vmid)):
-            yield staying(job.target, volumes, f"it is the last copy of guest {job.vmid}")
+            yield staying(view, job.target, volumes, f"it is the last copy of guest {job.vmid}")
 
 
 def _storages(api: Api, node: str, drops_own: bool) -> Iterator[Edit | Finding]:
