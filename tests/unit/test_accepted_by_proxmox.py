@@ -98,11 +98,13 @@ def test_ha_resource_may_have_a_name_in_place_of_its_sid(validate):
     assert (verdict.errors, [one for one in verdict.warnings if "pve_verify_ha_guests" in one]) == ([], [])
 
 
-@pytest.mark.parametrize(("kind", "warned"), [("container", False), ("vm", True)])
-def test_only_a_container_gets_a_route_to_a_gateway_outside_its_subnet(validate, kind, warned):
+@pytest.mark.parametrize("kind", ["container", "vm"])
+@pytest.mark.parametrize(("prefix", "warned"), [(24, True), (32, False)])
+def test_a_gateway_outside_the_subnet_only_gets_a_warning(validate, kind, prefix, warned):
+    """Proxmox gives a container a route to it, but it is more often a typo."""
     image = {"image": "local:import/os.qcow2"} if kind == "vm" else {}
     verdict = validate(
-        pve_guests=[CONTAINER | image | {"kind": kind, "address": "10.1.0.191/24", "gateway": "10.0.0.14"}]
+        pve_guests=[CONTAINER | image | {"kind": kind, "address": f"10.1.0.191/{prefix}", "gateway": "10.0.0.14"}]
     )
     assert (verdict.errors, any("10.0.0.14" in one for one in verdict.warnings)) == ([], warned)
 
