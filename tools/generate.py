@@ -342,7 +342,7 @@ def resource_names(resources: Sequence[Any]) -> str:
     of_cluster = {one.name for one in resources if one.part != "backup_server"}
     rows = ""
     for one in resources:
-        if "_" in one.module:
+        if "_" in one.module or one.module == "acl":
             ambiguous = one.part == "backup_server" and one.name in of_cluster
             rows += f'    "{one.module}": "{"backup server " if ambiguous else ""}{one.name}",\n'
     return f"""\

@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from dataclasses import replace
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -106,4 +107,22 @@ def _result(plan: CertificateChange | None, before: dict[str, Any], after: dict[
         "after": after,
         "diff": {"before": before, "after": after},
     }
-    return Declared(result, wording.whole(result, "the certificate", action=plan.action)) if plan else result
+    if plan is None:
+        return result
+    change = wording.whole(result, "the certificate", action=plan.action)
+    return Declared(result, replace(change, summary=_summarize(plan, before)))
+
+
+def _summarize(plan: CertificateChange, before: Mapping[str, Any]) -> str:
+    if not plan.after:
+        return f"the one {_describe(before)} goes, and a self-signed one is used instead"
+    return f"{_describe(plan.after)}, because {plan.reason}"
+
+
+def _describe(fields: Mapping[str, Any]) -> str:
+    facts = [f"for {', '.join(fields.get('san') or ()) or fields.get('subject') or 'the names in the node options'}"]
+    if fields.get("issuer"):
+        facts.append(f"from {fields['issuer']}")
+    if fields.get("notafter"):
+        facts.append(f"valid until {time.strftime('%Y-%m-%d', time.gmtime(fields['notafter']))}")
+    return " ".join(facts)

@@ -16,7 +16,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 from ..core import wording
-from ..core.effects import DESTROYS, INTERRUPTS, Change, Declared
+from ..core.effects import INTERRUPTS, Change, Declared
 from ..core.errors import Refused
 from ..core.findings import Finding, listed
 from .conf_edit import Edit
@@ -125,7 +125,7 @@ def changes(conf: Conf, wanted: Links) -> Iterator[Declared]:
             change = Change(action, f"{KIND} link {number}", (INTERRUPTS,), new={"set": options}, options=shown)
             yield Declared({"action": action, "item": f"link {number}", "set": options}, change)
     for number in sorted(conf.links - set(wanted)):
-        yield wording.item("remove", f"link {number}", [DESTROYS, INTERRUPTS], kind=KIND)
+        yield wording.item("remove", f"link {number}", [INTERRUPTS], kind=KIND)
 
 
 def versions(conf: Conf, wanted: Links, original: Conf) -> Iterator[Conf]:

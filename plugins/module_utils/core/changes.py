@@ -309,7 +309,10 @@ def declared(resource: Resource, change: Change, **more: str) -> Declared:
     if change.action == "create":
         sentences.insert(0, summarize(resource, sides[1], change.label))
     elif change.action == "delete":
-        sentences.append(resource.outlives)
+        sentences += [resource.outlives, resource.removal]
+    if change.action in ("delete", "recreate") and resource.only_settings:
+        secrets = resource.list_secrets(change.present)
+        sentences.append(f"its stored {listed(secrets)} is lost" if secrets else "")
     summary = "; ".join(filter(None, sentences))
     effects = (*resource.effects(change), *change.effects)
     entry = wording.settings(values, resource.module, sides, effects, summary, node=change.node)

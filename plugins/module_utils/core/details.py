@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from .effects import Change
+from .readable import adds_name
 from .values import Difference, describe_value, is_free_text, is_public, list_differences, subtract
 
 MOST_MEMBERS = 12
@@ -23,7 +24,8 @@ _MEMBER = re.compile(r"(?<= )[+-]([\w/][^\s,;]*)")
 
 def describe_change(change: Change) -> str:
     """Return a text such as C(update vm 100 (web): cores 1 → 2), or C(create vm 100 (web) on pve1)."""
-    words = [change.action, change.subject, change.name and f"({change.name})", change.node and f"on {change.node}"]
+    name = f"({change.name})" if adds_name(change.subject, change.name) else ""
+    words = [change.action, change.subject, name, change.node and f"on {change.node}"]
     title = " ".join(filter(None, words))
     return f"{title}: {describe_options(change)}" if _list_options(change) else title
 

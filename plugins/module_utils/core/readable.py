@@ -33,6 +33,11 @@ def describe_subject(subject: str) -> str:
     return f"{_KINDS[kind]} {identity}".rstrip()
 
 
+def adds_name(subject: str, name: str) -> bool:
+    """Return whether the subject lacks the name. That of a snapshot ends with it."""
+    return bool(name) and not subject.endswith(f" {name}")
+
+
 def describe_line(line: str) -> str:
     """Return a line of the form C(ACTION SUBJECT: DETAILS) with its subject in the user's terms."""
     action, space, rest = line.partition(" ")

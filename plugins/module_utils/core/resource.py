@@ -266,6 +266,8 @@ class Resource:
     essentials    the words with which a plan begins the summary of a new item, by option. C({}) stands for the value, and the
                   second text of a pair is for a value that is false or unset. None: C(summary) says it all
     outlives      what stays when an item is removed. Its removal then destroys nothing
+    only_settings an item holds no data, so that its removal only destroys the secrets that it has
+    removal       what else a plan says about the removal of an item
     options       further options of the module, with their C(description); C(api.options) has their values
 
     Where it belongs:
@@ -307,6 +309,8 @@ class Resource:
     member_lists: ClassVar[Sequence[Any]] = ()
     essentials: ClassVar[Mapping[str, str | tuple[str, str]] | None] = {}
     outlives: ClassVar[str] = ""
+    only_settings: ClassVar[bool] = False
+    removal: ClassVar[str] = ""
     options: ClassVar[Mapping[str, Mapping[str, Any]]] = {}
 
     module: ClassVar[str] = ""
@@ -602,10 +606,19 @@ class Resource:
     def effects(self, change: Any) -> Iterable[str]:
         """Whether a change destroys, interrupts or moves data."""
         if change.action in ("delete", "recreate") and not self.outlives:
-            yield DESTROYS
+            if not self.only_settings or self.list_secrets(change.present):
+                yield DESTROYS
         elif change.action == "update":
             for name in (*change.to_set, *change.to_unset):
                 yield from self.field(name).effects
+
+    def list_secrets(self, present: Any) -> list[str]:
+        """Return the options in which an existing item has a secret. Of an unknown type, any of them may."""
+        secrets = [one for one in self.fields if one.secret]
+        if not present.known(self):
+            return [one.option for one in secrets]
+        item, names = present.config(self), self.variants[present.label].names
+        return [one.option for one in secrets if one.name in names and self.has_secret(one, item, present.raw)]
 
     def gone(self, values: Item) -> bool:
         """Whether the settings that the user gave say that there should be no such item."""

@@ -9,6 +9,7 @@
 from __future__ import annotations
 
 NAMES = {
+    "acl": "ACL entry",
     "acme_account": "ACME account",
     "acme_plugin": "ACME plugin",
     "guest_image": "image",

@@ -19,6 +19,9 @@ def summarize(resource: Resource, item: Item, label: str | None) -> str:
     values, variant = mask_values(item), resource.variants[label]
     fields = {one.option: one for one in map(resource.field, variant.names)}
     facts = [f"type {label}"] if len(resource.variants) > 1 and not resource.typed else []
+    if resource.module == "sdn":
+        # its one module has several kinds of objects
+        facts.insert(0, f"new {resource.name}")
     for option, words in resource.essentials.items():
         if option in fields:
             facts.append(_word(words, values.get(option, resource.default(variant, fields[option]))))

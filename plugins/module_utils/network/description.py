@@ -62,11 +62,11 @@ class Description:
     def _describe_interface(self, name: str, gone: list[str], come: list[str]) -> Part:
         old, new = self.plan.before.get(name), self.plan.after.get(name)
         if old and new:
-            facts, interrupts = list(_list_changes(old, new)), self._is_disturbed(old, new)
+            facts, interrupts = list(self._list_changes(old, new)), self._is_disturbed(old, new)
         elif new:
             facts, interrupts = list(self._introduce(new)), self._disturbs_others(new)
         elif old:
-            facts, interrupts = ["removed", *(f"gives up {address}" for address in old["addresses"])], True
+            facts, interrupts = ["removed", *(self._give_up(name, address) for address in old["addresses"])], True
         else:
             # of a type that no option describes
             return Part(
@@ -88,7 +88,29 @@ class Description:
             yield f"takes over {address}" if is_taken else f"address {address}"
         for option, value in _read_settings(item).items():
             if option not in _INTRODUCED and (option, value) not in _USUAL:
-                yield f"{option} {describe_value(value)}"
+                fact = f"{option} {describe_value(value)}"
+                yield f"takes over {fact}" if _find_gateway(self.plan.before, option, value) else fact
+
+    def _list_changes(self, old: Item, new: Item) -> Iterator[str]:
+        before, after = _read_settings(old), _read_settings(new)
+        for address in old["addresses"]:
+            if address not in new["addresses"]:
+                yield self._give_up(new["name"], address)
+        yield from (f"gets {address}" for address in new["addresses"] if address not in old["addresses"])
+        for option in dict.fromkeys([*before, *after]):
+            if option == "addresses" or before.get(option) == after.get(option):
+                continue
+            heir = _find_gateway(self.plan.after, option, before.get(option))
+            if heir and option not in after:
+                yield f"{option} {before[option]} moves to {heir}"
+            else:
+                yield str(Difference(option, before.get(option), after.get(option)))
+        if _join_free_text(old) != _join_free_text(new):
+            yield "comments or other lines"
+
+    def _give_up(self, name: str, address: str) -> str:
+        heir = _find_configured(self.plan.after, address.partition("/")[0])
+        return f"gives up {address}" if heir in (None, name) else f"{address} moves to {heir}"
 
     def _is_disturbed(self, old: Item, new: Item) -> bool:
         """A comment, further VLANs and the MTU that a device has anyway cost no packet."""
@@ -190,17 +212,6 @@ def _describe_route(route: Mapping[str, object]) -> str:
     return f"{route['to']} via {route['via']}" + (f" metric {route['metric']}" if "metric" in route else "")
 
 
-def _list_changes(old: Item, new: Item) -> Iterator[str]:
-    before, after = _read_settings(old), _read_settings(new)
-    yield from (f"gives up {address}" for address in old["addresses"] if address not in new["addresses"])
-    yield from (f"gets {address}" for address in new["addresses"] if address not in old["addresses"])
-    for option in dict.fromkeys([*before, *after]):
-        if option != "addresses" and before.get(option) != after.get(option):
-            yield str(Difference(option, before.get(option), after.get(option)))
-    if _join_free_text(old) != _join_free_text(new):
-        yield "comments or other lines"
-
-
 def _join_free_text(item: Item | None) -> str:
     if item is None:
         return ""
@@ -218,6 +229,15 @@ def _find_configured(items: Mapping[str, Item], address: str) -> str | None:
     for name, item in items.items():
         if any(text.partition("/")[0] == address for text in item["addresses"]):
             return name
+    return None
+
+
+def _find_gateway(items: Mapping[str, Item], option: str, value: object) -> str | None:
+    """Return the interface with this gateway, if the option is one."""
+    if value and option in ("gateway", "gateway6"):
+        for name, item in items.items():
+            if item.get(option) == value:
+                return name
     return None
 
 

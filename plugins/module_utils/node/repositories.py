@@ -12,6 +12,7 @@ import os
 import re
 import stat
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from ..core import identifiers, wording
@@ -80,7 +81,10 @@ def converge(module: Options) -> dict[str, Any]:
         "files": sorted([*written, *unreadable, *keyrings]),
         "diff": diff,
     }
-    return Declared(result, *wording.files(result))
+    summaries = dict.fromkeys(unreadable, "makes it readable for all users")
+    for path, item in keyrings.items():
+        summaries[path] = f"downloads the repository's signing key from {shown_url(item['keyring_url'])}"
+    return Declared(result, *(replace(one, summary=summaries.get(one.subject, "")) for one in wording.files(result)))
 
 
 def _raw(text: str) -> bytes:

@@ -212,6 +212,7 @@ class AcmePlugin(_OfNodes):
     name = "ACME plugin"
     plural = "ACME plugins"
     module = "acme_plugin"
+    only_settings = True
     variable = "pve_certificate_plugins"
     essentials = {"api": "DNS provider {}"}
     state_variable = "pve_certificate_state"

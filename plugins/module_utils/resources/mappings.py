@@ -63,6 +63,7 @@ class HardwareMapping(Resource):
     name = "hardware mapping"
     plural = "hardware mappings"
     module = "hardware_mapping"
+    only_settings = True
     variable = "pve_mapping_resources"
     essentials = {"map": "devices: {}"}
     state_variable = "pve_mapping_state"

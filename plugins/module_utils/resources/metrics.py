@@ -54,6 +54,7 @@ class MetricServer(Resource):
     name = "metric server"
     plural = "metric servers"
     module = "metric_server"
+    only_settings = True
     variable = "pve_datacenter_metric_servers"
     essentials = {"server": "sends to {}", "port": "port {}"}
     state_variable = "pve_datacenter_state"

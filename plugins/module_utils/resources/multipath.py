@@ -7,9 +7,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from typing import Any
 
 from ..api.connection import Api
 from ..core.changes import Change
+from ..core.effects import INTERRUPTS
 from ..core.findings import Finding
 from ..core.kinds import INT, SET
 from ..core.resource import Field, Resource
@@ -23,6 +25,8 @@ class MultipathLun(Resource):
     name = "multipath LUN"
     plural = "multipath LUNs"
     module = "multipath_lun"
+    removal = "its data stays"
+    only_settings = True
     variable = "pve_storage_multipath"
     essentials = {"alias": "alias {}", "nodes": ("on {}", "on all nodes")}
     state_variable = "pve_storage_state"
@@ -69,6 +73,11 @@ class MultipathLun(Resource):
             limits=(1, 2**31),
         ),
     )
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        if change.action == "delete":
+            yield INTERRUPTS
 
     def problems(self, api: Api, changes: Sequence[Change]) -> Iterable[Finding]:
         yield from super().problems(api, changes)

@@ -93,6 +93,7 @@ class NotificationTarget(Resource):
     name = "notification target"
     plural = "notification targets"
     module = "notification_target"
+    only_settings = True
     variable = "pve_datacenter_notification_targets"
     essentials = {
         "mailto": "mails to {}",
@@ -229,6 +230,7 @@ class NotificationMatcher(Resource):
     name = "notification matcher"
     plural = "notification matchers"
     module = "notification_matcher"
+    only_settings = True
     variable = "pve_datacenter_notification_matchers"
     essentials = {
         "target": ("notifies {}", "notifies nobody"),

@@ -223,7 +223,7 @@ class Storage(Resource):
     module = "storage"
     runner = "resources.storage_run.StorageModule"
     variable = "pve_storage_definitions"
-    outlives = "only its definition goes, and its data stays"
+    outlives = "its data stays"
     essentials = {
         "server": "server {}",
         "export": "export {}",
@@ -581,6 +581,11 @@ class Storage(Resource):
             "version_added": "0.8.0",
         },
     }
+
+    def summary(self, change: Any) -> str:
+        if change.action == "delete" and self.precious(change.present.raw):
+            return "its encryption key is lost, without which the backups are unreadable"
+        return ""
 
     def has_secret(self, secret: Field, item: Item, row: Mapping[str, Any]) -> bool:
         if secret.name == "password" and item["type"] != "esxi":

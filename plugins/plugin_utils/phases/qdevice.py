@@ -10,7 +10,7 @@ import base64
 from contextlib import suppress
 from pathlib import Path
 
-from ...module_utils.core.effects import DESTROYS, Change
+from ...module_utils.core.effects import Change
 from . import cluster, members, selection
 from .context import Data, Host
 from .model import Call, Note, Phase, Work
@@ -103,7 +103,7 @@ def vote(host: Host) -> Work:
         if not votes_here or cluster.joiners(host) or _has_unregistered_node(host):
             yield Call({"address": address}, [Change("set up", "the QDevice", new={"address": address})])
     elif not planning or (found and not cluster.joiners(host)):
-        yield Call({"state": "absent"}, [Change("remove", "the QDevice", (DESTROYS,))])
+        yield Call({"state": "absent"}, [Change("remove", "the QDevice", summary="the cluster loses its vote")])
 
 
 def _list_controller_keys(host: Host) -> set[str]:

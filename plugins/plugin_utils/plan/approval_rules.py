@@ -10,7 +10,7 @@ import re
 from collections.abc import Sequence
 
 from ..phases.registry import STEPS
-from . import hook_lines, pending
+from . import former, hook_lines, pending
 from .covering import covers
 from .lines import Line
 
@@ -61,7 +61,7 @@ class ApprovedPlan:
 
 def _is_harmless(now: Line) -> bool:
     """Return whether the line is a change that neither deletes an object, destroys, interrupts nor moves data."""
-    return now["kind"] == "change" and not now["effects"] and now["action"] != "delete"
+    return now["kind"] == "change" and not now["effects"] and not former.had_mark(now)
 
 
 def approved_change(plan: ApprovedPlan, now: Line) -> bool:

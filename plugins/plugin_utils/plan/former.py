@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...module_utils.core.effects import INTERRUPTS
+from ...module_utils.core.effects import DESTROYS, INTERRUPTS
 from ...module_utils.core.wording import RUNNING_SYSTEM
 from ..phases.registry import STEPS
 from .lines import Line
@@ -22,8 +22,11 @@ _OF_DAEMON = ("create", "repair", "start", "enable")
 _OF_GATEWAY = ("restart", "start", "repair")
 # Up to 0.6.0, only the values named the new class of an OSD
 _NEW_CLASS = ": device class "
-# Up to 0.6.0, the removal of a member had no mark. The approved values name it all the same.
-_UNMARKED = ("user ", "firewall_ipset ", "guest_firewall ")
+# The removal of a member (up to 0.6.0) and a disabled user (0.7.0) had no mark. The approved values name them all the same.
+_UNMARKED = ("user ", "pbs_user ", "firewall_ipset ", "guest_firewall ")
+_REMOVING = ("delete", "recreate")
+# Up to 0.7.0, their removal always had the mark "destroys", which included that it interrupts
+_ONLY_SETTINGS = ("group ", "role ", "pool ", "realm ", "pbs_realm ", "multipath_lun ", "firewall_ipset ", "sdn ")
 
 
 def wordings(one: Line) -> Iterator[Line]:
@@ -31,9 +34,21 @@ def wordings(one: Line) -> Iterator[Line]:
     yield one
     if one["action"] == "update" and one["subject"].startswith(_UNMARKED):
         yield {**one, "effects": [effect for effect in one["effects"] if effect != INTERRUPTS]}
+    if one["action"] in _REMOVING and one["subject"].startswith(_ONLY_SETTINGS):
+        yield {**one, "effects": [DESTROYS]}
     if one["kind"] == "change":
         for action, subject in _words(STEPS[one["id"]].module, one["action"], one["subject"]):
             yield {**one, "action": action, "subject": subject, "change": f"{action} {subject}"}
+
+
+def had_mark(one: Line) -> bool:
+    """Return whether 0.7.0 had the mark "destroys" on such a line, wherever it was. It needs an approval of its own."""
+    new = one["new"]
+    if one["subject"].startswith("pbs_prune_job ") and not new.get("disable"):
+        return one["action"] != "update" or bool({*one["old"], *new} - {"comment", "schedule"})
+    if one["subject"].startswith("pbs_sync_job ") and new.get("remove_vanished"):
+        return True
+    return one["action"] in _REMOVING or one["change"] == "remove the QDevice"
 
 
 def _words(module: str, action: str, subject: str) -> Iterator[tuple[str, str]]:

@@ -13,8 +13,9 @@ import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from typing import cast
 
+from ...module_utils.core.changes import HIDDEN
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS
-from ...module_utils.core.readable import describe_line, describe_subject
+from ...module_utils.core.readable import adds_name, describe_line, describe_subject
 from ...module_utils.core.values import Difference, describe_entry, describe_value, list_differences
 from . import hook_lines, pending
 from .lines import Line
@@ -25,6 +26,8 @@ LEGEND = {"!": "! interrupts or destroys", "x": "x fails", "?": "? not compared"
 _MOST_LINES, _MOST_ITEMS = 6, 20
 # The action of a line that stands for one part of a change
 _PART = "part"
+# The options that say what a guest is made from
+_ORIGINS = ("clone", "import_from", "ostemplate")
 
 
 def page(lines: Sequence[Line]) -> list[str]:
@@ -88,7 +91,10 @@ def _row(one: Line) -> Iterator[str]:
     elif details and one["old"] and one["new"] and one["action"] not in (_PART, "rebuild"):
         # the details name the options
         title = describe_line(f"{one['action']} {one['subject']}") if one["action"] else title
-    title += f" ({one['name']})" if one["name"] else ""
+    if adds_name(one["subject"], one["name"]):
+        # what a rebuild loses follows the name
+        head, colon, rest = title.partition(": ") if one["action"] == "rebuild" else (title, "", "")
+        title = f"{head} ({one['name']}){colon}{rest}"
     effects = f"  ({', '.join(one['effects'])})" if one["effects"] else ""
     is_short = len(title) <= SUBJECT - 4 and one["action"] != _PART
     if details and is_short and not details[0].startswith(("- ", "+ ")):
@@ -118,6 +124,8 @@ def _details(one: Line) -> Iterator[str]:
         # its title has the volumes and snapshots
         old = {key: value for key, value in one["old"].items() if key not in ("volumes", "snapshots")}
         yield from _differences(one, old, {key: one["new"].get(key) for key in old})
+        if origins := [value for key, value in one["new"].items() if key.rpartition(".")[2] in _ORIGINS]:
+            yield f"created again from {describe_value(origins)}"
     elif _compares(one):
         yield from _differences(one, one["old"], one["new"])
     elif one["kind"] == "change" and not one.get("summary"):
@@ -127,8 +135,8 @@ def _details(one: Line) -> Iterator[str]:
 
 
 def _compares(one: Line) -> bool:
-    """Return whether the line has values before and after."""
-    has_both = one["old"] and one["new"] and one["action"] != "rebuild"
+    """Return whether to show the values before and after. For other actions than these, a summary takes their place."""
+    has_both = one["old"] and one["new"] and one["action"] != "rebuild" and not one.get("summary")
     return bool(has_both) or one["action"] in ("update", "change", "recreate", "apply")
 
 
@@ -157,10 +165,12 @@ def _differences(one: Line, old: Mapping[str, object], new: Mapping[str, object]
     for difference in list_differences(old, new, one["subject"]):
         if difference.lists and (difference.path.startswith("/") or " " in difference.path):
             yield from _of_file(*difference.lists, is_new=difference.old is None, whole=whole)
-        elif (items := _items(difference)) and (texts := _changed(*items)):
+        elif (items := _items(difference)) and (texts := _changed(*items, is_ordered=difference.path == "rules")):
             # "firewall rules" need no heading "rules"
             yield from [] if describe_subject(one["subject"]).endswith(difference.path) else [f"{difference.path}:"]
             yield from texts if whole else _first(texts, _MOST_ITEMS)
+        elif difference.new == HIDDEN:
+            yield f"{difference.path} is {'set' if difference.old is None else 'replaced'}"
         else:
             yield str(difference)
 
@@ -187,7 +197,7 @@ def _items(difference: Difference) -> list[list[str]]:
     return [list(map(describe_entry, side)) for side in difference.lists or ()] if difference.is_long_list else []
 
 
-def _changed(before: Sequence[str], after: Sequence[str]) -> list[str]:
+def _changed(before: Sequence[str], after: Sequence[str], *, is_ordered: bool) -> list[str]:
     """An item that has moved goes and comes."""
     found = []
     for tag, start, end, new_start, new_end in difflib.SequenceMatcher(
@@ -195,4 +205,16 @@ def _changed(before: Sequence[str], after: Sequence[str]) -> list[str]:
     ).get_opcodes():
         if tag != "equal":
             found += [f"- {one}" for one in before[start:end]] + [f"+ {one}" for one in after[new_start:new_end]]
+        if is_ordered and tag in ("insert", "replace"):
+            found += _describe_position(after[:new_start], after[new_end:])
     return found
+
+
+def _describe_position(above: Sequence[str], below: Sequence[str]) -> list[str]:
+    """The first rule that matches decides."""
+    if not (above or below):
+        return []
+    return [
+        f"  after: {above[-1]}" if above else "  at the top",
+        f"  before: {below[0]}" if below else "  at the end",
+    ]

@@ -73,6 +73,7 @@ class AclEntry(Held):
 
 class Acl(AclEntry, AccessResource):
     module = "acl"
+    only_settings = True
     variable = "pve_access_acls"
     peers = ("pve_acls",)
     description = ("Grants roles to users, groups and API tokens on paths, and revokes them.",)

@@ -100,3 +100,8 @@ class Emptied(AccessResource):
 
     def unset(self, names: Sequence[str]) -> dict[str, Any]:
         return dict.fromkeys(names, "")
+
+
+def is_disabled(change: Any) -> bool:
+    """Return whether a change locks out an existing user."""
+    return bool(change.action == "update" and change.to_set.get("enable") is False)

@@ -11,6 +11,7 @@ from typing import Any
 
 from ...api.connection import Api
 from ...core.changes import Change, Present
+from ...core.effects import INTERRUPTS
 from ...core.findings import Finding
 from ...core.resource import Item, Resource
 
@@ -37,6 +38,11 @@ def describe_risk(settings: Mapping[str, Any]) -> str | None:
 
 class DirectoryRealm(Resource):
     """A new realm verifies its server unless its item says otherwise, and no state takes that away from an existing one."""
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        if change.action in ("delete", "recreate"):
+            yield INTERRUPTS
 
     def prepare(self, values: Item, present: Item | None) -> Item:
         if present is None and values.get("server1"):

@@ -42,6 +42,7 @@ class Pool(Emptied):
     name = "pool"
     plural = "resource pools"
     module = "pool"
+    only_settings = True
     awaited = True
     runner = "resources.access.pool_run.PoolModule"
     variable = "pve_access_pools"
@@ -176,7 +177,7 @@ class Pool(Emptied):
 
     def effects(self, change: Any) -> Iterable[str]:
         yield from super().effects(change)
-        if change.action != "delete" and self._departures.get(change.key):
+        if self._departures.get(change.key):
             yield INTERRUPTS
 
     def summary(self, change: Any) -> str:

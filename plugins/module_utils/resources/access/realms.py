@@ -93,6 +93,8 @@ class Realm(DirectoryRealm, AccessResource):
     name = "realm"
     plural = "authentication realms"
     module = "realm"
+    only_settings = True
+    removal = "its users can no longer log in"
     variable = "pve_access_realms"
     essentials = {
         "server1": "server {}",

@@ -191,6 +191,7 @@ def _keeping(api: Any, change: Any) -> Iterator[Keep]:
 
 class Token(ApiToken, Emptied):
     module = "token"
+    removal = "its secret is lost, and its clients can no longer log in"
     variable = "pve_access_tokens"
     essentials = {
         "privsep": ("limited to its own ACL entries", "has all permissions of its user"),

@@ -25,7 +25,7 @@ from ..cluster import Node
 from ..member_lists import WHOLE_NOTE, MemberList
 from ..secrets.places import USER_PASSWORD
 from . import privileges
-from .common import ACL, EXPIRE, NAME, ROOT, USER, USERS, Emptied, caller
+from .common import ACL, EXPIRE, NAME, ROOT, USER, USERS, Emptied, caller, is_disabled
 from .directories import Directories, realm_of
 from .realms import Realm
 
@@ -64,6 +64,7 @@ class Group(Emptied):
     name = "group"
     plural = "user groups"
     module = "group"
+    only_settings = True
     variable = "pve_access_groups"
     essentials = {"comment": "comment: {}"}
     peers = ("pve_groups",)
@@ -97,6 +98,15 @@ class Group(Emptied):
             held = {"held": "the user of this connection is a member"} if row["groupid"] in groups else {}
             yield {**row, **held, **_owner(directories.owns_group(row["groupid"]))}
 
+    def effects(self, change: Any) -> Iterable[str]:
+        return [INTERRUPTS] if change.action == "delete" and change.present.raw.get("users") else []
+
+    def summary(self, change: Any) -> str:
+        if change.action != "delete":
+            return ""
+        members = split_list(change.present.raw.get("users") or "")
+        return f"its permissions end for {listed(members)}" if members else "it has no members"
+
     def foreign(self, row: Mapping[str, Any]) -> bool:
         return "directory" in row
 
@@ -105,6 +115,7 @@ class Role(Emptied):
     name = "role"
     plural = "roles"
     module = "role"
+    only_settings = True
     variable = "pve_access_roles"
     essentials = {"privs": ("allows {}", "allows nothing")}
     peers = ("pve_roles",)
@@ -147,6 +158,10 @@ class Role(Emptied):
         ),
     )
 
+    def __init__(self) -> None:
+        # by role, the ACL entries that its removal revokes
+        self._holders: dict[str, list[str]] = {}
+
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         names = caller(api).names
         own = {row["roleid"] for row in api.get(ACL) if row["ugid"] in names} if names else set()
@@ -167,6 +182,15 @@ class Role(Emptied):
         yield from self._privileges(api, [change for change in changes if change.to_set.get("privs")])
         yield from self._revoked(api, [change for change in changes if change.action == "delete"])
 
+    def effects(self, change: Any) -> Iterable[str]:
+        return [INTERRUPTS] if self._holders.get(change.key) else []
+
+    def summary(self, change: Any) -> str:
+        if change.action != "delete":
+            return ""
+        holders = self._holders.get(change.key)
+        return f"revokes the permissions of {listed(holders)}" if holders else "no ACL entry has it"
+
     def _privileges(self, api: Any, changes: Sequence[Any]) -> Iterator[Finding]:
         # Administrator is built in and has all of them
         rows = api.get(self.path) if changes else ()
@@ -179,6 +203,7 @@ class Role(Emptied):
         entries = api.get(ACL) if changes else ()
         for change in changes:
             if found := sorted(f"{row['ugid']} on {row['path']}" for row in entries if row["roleid"] == change.key):
+                self._holders[change.key] = found
                 yield change.finding("", f"removing it also revokes the permissions of {listed(found)}", warning=True)
 
 
@@ -186,6 +211,7 @@ class User(Emptied):
     name = "user"
     plural = "users"
     module = "user"
+    removal = "its password, second factors, tokens and ACL entries are lost"
     variable = "pve_access_users"
     essentials = {"groups": ("member of {}", "in no group"), "enable": ("", "disabled"), "email": "email {}"}
     peers = ("pve_users",)
@@ -274,7 +300,7 @@ class User(Emptied):
 
     def effects(self, change: Any) -> Iterable[str]:
         yield from super().effects(change)
-        if _GROUPS.list_leaving(change):
+        if _GROUPS.list_leaving(change) or is_disabled(change):
             yield INTERRUPTS
 
     def summary(self, change: Any) -> str:

@@ -72,6 +72,7 @@ class CephSetting(CephResource):
     name = "Ceph setting"
     plural = "Ceph settings"
     module = "ceph_config"
+    only_settings = True
     variable = "pve_ceph_settings"
     essentials = {"value": "value {}"}
     description = (

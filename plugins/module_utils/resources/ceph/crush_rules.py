@@ -33,6 +33,7 @@ class CrushRule(CephResource):
     name = "CRUSH rule"
     plural = "CRUSH rules"
     module = "ceph_crush_rule"
+    only_settings = True
     variable = "pve_ceph_crush_rules"
     essentials = {"failure_domain": "one copy per {}", "device_class": "on {} devices"}
     description = (

@@ -41,6 +41,7 @@ class CephFs(CephResource):
     name = "CephFS"
     plural = "CephFS file systems"
     module = "ceph_fs"
+    removal = "all its files are lost"
     variable = "pve_ceph_filesystems"
     essentials = {"add_storage": "with a storage"}
     peers = ("pve_ceph_fs",)

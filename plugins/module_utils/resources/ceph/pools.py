@@ -107,6 +107,7 @@ class CephPool(CephResource):
     name = "Ceph pool"
     plural = "Ceph pools"
     module = "ceph_pool"
+    removal = "all its data is lost"
     variable = "pve_ceph_pools"
     essentials = {
         "size": "{} copies",

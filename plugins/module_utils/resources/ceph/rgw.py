@@ -89,6 +89,7 @@ class S3User(_OfGateway):
     name = "S3 user"
     plural = "S3 users"
     module = "ceph_rgw_user"
+    removal = "its keys are lost"
     variable = "pve_ceph_rgw_users"
     essentials = {"quota": ("quota {}", "no quota"), "secret_file": "keys in {}"}
     description = (
@@ -209,6 +210,7 @@ class S3Bucket(_OfGateway):
     name = "S3 bucket"
     plural = "S3 buckets"
     module = "ceph_rgw_bucket"
+    only_settings = True
     variable = "pve_ceph_rgw_buckets"
     essentials = {"owner": "owned by {}"}
     description = ("Creates and removes buckets of the object gateways.",)

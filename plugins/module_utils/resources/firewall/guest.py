@@ -61,6 +61,8 @@ class GuestFirewall(WithLists):
     name = "guest firewall"
     plural = "firewalls of guests"
     module = "guest_firewall"
+    removal = "its rules no longer filter the guest's traffic"
+    only_settings = True
     variable = "pve_guest_firewalls"
     essentials = {
         "enable": ("enabled", "not enabled"),

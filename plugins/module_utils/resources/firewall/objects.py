@@ -193,6 +193,7 @@ class Alias(_Named):
     name = "firewall alias"
     plural = "firewall aliases"
     module = "firewall_alias"
+    only_settings = True
     variable = "pve_firewall_aliases"
     essentials = {"cidr": "stands for {}"}
     description = ("Creates, changes and removes aliases: names for addresses and networks in firewall rules.",)
@@ -260,6 +261,7 @@ class IpSet(_Collection):
     name = "IP set"
     plural = "IP sets of the firewall"
     module = "firewall_ipset"
+    only_settings = True
     variable = "pve_firewall_ipsets"
     essentials = {"members": ("members: {}", "no members")}
     description = ("Creates, changes and removes IP sets: lists of addresses for firewall rules.",)
@@ -329,7 +331,8 @@ class IpSet(_Collection):
 
     def effects(self, change: Any) -> Iterable[str]:
         yield from super().effects(change)
-        if _MEMBERS.list_leaving(change):
+        # Proxmox's own rules let the members of this set reach the nodes
+        if _MEMBERS.list_leaving(change) or (change.action == "delete" and change.key == "management"):
             yield INTERRUPTS
 
     def always(self, name: str) -> bool:
@@ -361,6 +364,7 @@ class SecurityGroup(_Collection, WithLists):
     name = "security group"
     plural = "security groups of the firewall"
     module = "firewall_group"
+    only_settings = True
     variable = "pve_firewall_groups"
     essentials = {"rules": ("rules: {}", "no rules")}
     description = ("Creates, changes and removes security groups: lists of rules that other firewall rules can apply.",)

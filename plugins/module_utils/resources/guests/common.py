@@ -248,6 +248,8 @@ class ManagedGuest(GuestDefinition):
             return effects.summarize_new_guest(parse_options(change.goal.values))
         if change.action == "delete" and not change.note:
             return effects.summarize_removal(plan_change(self.kind, change))
+        if change.action == "update":
+            return "; ".join(filter(None, [change.note, effects.summarize_restart(self.kind, change)]))
         return change.note
 
     def effects(self, change: Any) -> Iterable[str]:

@@ -303,6 +303,11 @@ class GuestImage(Resource):
         if item.get("storage"):
             yield Reference("storage", Storage, str(item["storage"]))
 
+    def summary(self, change: Any) -> str:
+        if change.action != "create" or {"url", "reference"} & change.to_set.keys():
+            return ""
+        return "from Proxmox's catalog of templates"
+
     def consent(self, key: str, row: Mapping[str, Any]) -> str:
         return volume_id(key)
 

@@ -25,6 +25,7 @@ class Snapshot(Resource):
     plural = "guest snapshots"
     module = "guest_snapshot"
     essentials = {"vmstate": ("with the memory", "disks only")}
+    removal = "the guest can no longer be rolled back to it"
     description = (
         "Creates and removes snapshots of VMs and containers, and changes their descriptions.",
         "A guest is found by its VMID, on whatever node it runs.",

@@ -15,11 +15,12 @@ from typing import Any
 
 from ...api.connection import Api
 from ...core.changes import Change, refuse
+from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, missing
 from ...core.kinds import BOOL
 from ...core.resource import Field, Item, Reference
 from ..access.acl import PATH, AclEntry
-from ..access.common import ACL, EXPIRE, ROOT, Held, split_token
+from ..access.common import ACL, EXPIRE, ROOT, Held, is_disabled, split_token
 from ..access.tokens import SECRET, ApiToken, Keep
 from ..relations import losses, mirrors, prediction
 from ..secrets.places import USER_PASSWORD
@@ -40,6 +41,7 @@ class User(Held, BackupServerResource):
     name = "user"
     plural = "users"
     module = "pbs_user"
+    removal = "its password, second factors, tokens and ACL entries are lost"
     variable = "pbs_server_users"
     essentials = {"enable": ("enabled", "disabled"), "email": "email {}"}
     description = ("Creates, changes and removes users of a Proxmox Backup Server.",)
@@ -79,6 +81,11 @@ class User(Held, BackupServerResource):
     protected = frozenset({ROOT})
     fresh = ({"userid": ROOT, "comment": "Superuser"},)
     undeletable = {"enable": "1", "expire": "0"}
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        if is_disabled(change):
+            yield INTERRUPTS
 
     def has_secret(self, secret: Field, item: Item, row: Mapping[str, Any]) -> bool:
         """Existing users keep theirs."""
@@ -132,6 +139,7 @@ class User(Held, BackupServerResource):
 
 class Token(ApiToken, BackupServerResource):
     module = "pbs_token"
+    removal = "its secret is lost, and its clients can no longer log in"
     variable = "pbs_server_tokens"
     essentials = {
         "enable": ("", "disabled"),
@@ -186,6 +194,7 @@ class Token(ApiToken, BackupServerResource):
 
 class Acl(AclEntry, BackupServerResource):
     module = "pbs_acl"
+    only_settings = True
     variable = "pbs_server_acls"
     description = ("Grants roles to users and API tokens on paths of a Proxmox Backup Server, and revokes them.",)
     notes = (

@@ -375,6 +375,7 @@ class Namespace(BackupServerResource):
     name = "namespace"
     plural = "namespaces"
     module = "pbs_namespace"
+    only_settings = True
     variable = "pbs_server_namespaces"
     description = ("Creates and removes namespaces of datastores.",)
     notes = (

@@ -211,10 +211,8 @@ class SyncJob(_RemovingJob):
     module = "pbs_sync_job"
     variable = "pbs_server_sync_jobs"
     essentials = {
-        "sync_direction": "{}",
-        "remote": "remote {}",
-        "remote_store": "other datastore {}",
-        "store": "own datastore {}",
+        # the summary has these
+        **dict.fromkeys(("sync_direction", "remote", "remote_store", "store"), ""),
         "schedule": ("schedule {}", "no schedule"),
         "remove_vanished": "removes what the source has lost",
     }
@@ -324,6 +322,15 @@ class SyncJob(_RemovingJob):
         if values.get("associated_key") and present:
             values["associated_key"] = sorted({*values["associated_key"], *present.get("associated_key", ())})
         return super().prepare(values, present)
+
+    def summary(self, change: Any) -> str:
+        if change.action != "create":
+            return ""
+        job = _before_and_after(change)[1]
+        own, other = job.get("store"), job.get("remote_store")
+        if job.get("remote"):
+            other = f"{other} on the remote {job['remote']}"
+        return f"pushes {own} to {other}" if job.get("sync_direction") == "push" else f"pulls {other} into {own}"
 
     def removes_more(self, before: Item, after: Item) -> bool:
         return bool(after.get("remove_vanished")) and (not before.get("remove_vanished") or _moved(before, after))

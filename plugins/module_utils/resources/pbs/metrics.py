@@ -19,6 +19,7 @@ class ServerMetrics(BackupServerResource):
     name = "metric server"
     plural = "metric servers"
     module = "pbs_metric_server"
+    only_settings = True
     variable = "pbs_server_metric_servers"
     essentials = {"url": "sends to {}", "host": "sends to {}"}
     description = ("Creates, changes and removes the InfluxDB servers that a backup server sends its metrics to.",)

@@ -35,6 +35,8 @@ class ServerRealm(DirectoryRealm, BackupServerResource):
     name = "realm"
     plural = "authentication realms"
     module = "pbs_realm"
+    only_settings = True
+    removal = "its users can no longer log in"
     variable = "pbs_server_realms"
     essentials = {
         "server1": "server {}",

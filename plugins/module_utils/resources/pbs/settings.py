@@ -29,6 +29,7 @@ class Remote(BackupServerResource):
     name = "remote"
     plural = "remotes"
     module = "pbs_remote"
+    only_settings = True
     variable = "pbs_server_remotes"
     essentials = {"host": "server {}", "auth_id": "logs in as {}"}
     description = (
@@ -83,6 +84,7 @@ class TrafficControl(BackupServerResource):
     name = "traffic control rule"
     plural = "traffic control rules"
     module = "pbs_traffic_control"
+    only_settings = True
     variable = "pbs_server_traffic_controls"
     essentials = {"network": "for {}", "timeframe": "during {}"}
     description = ("Creates, changes and removes traffic control rules, which limit the bandwidth of clients.",)
@@ -133,6 +135,7 @@ class S3Endpoint(BackupServerResource):
     name = "S3 endpoint"
     plural = "S3 endpoints"
     module = "pbs_s3_endpoint"
+    only_settings = True
     variable = "pbs_server_s3_endpoints"
     essentials = {"endpoint": "at {}"}
     since = (4, 0)

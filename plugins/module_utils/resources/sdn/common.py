@@ -58,6 +58,7 @@ class SdnObject(Resource):
     together = "SDN objects"
 
     module = "sdn"
+    only_settings = True
     runner = "resources.sdn.run.SdnModule"
     state_variable = "pve_sdn_state"
     description = (
@@ -160,8 +161,12 @@ class SdnObject(Resource):
     def effects(self, change: Change) -> Iterable[str]:
         yield from super().effects(change)
         # guests may be connected to it
-        if change.action == "update" and {*change.to_set, *change.to_unset} != {"alias"}:
+        if change.action in ("update", "recreate") and {*change.to_set, *change.to_unset} != {"alias"}:
             yield INTERRUPTS
+
+    def summary(self, change: Change) -> str:
+        """The subject does not tell a zone from a VNet."""
+        return {"delete": f"removes the {self.name}", "create": ""}.get(change.action, f"changes the {self.name}")
 
     def pending(self, api: Api) -> Iterable[Row]:
         """All items, running and staged."""

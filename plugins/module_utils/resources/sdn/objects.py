@@ -17,6 +17,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ...core.effects import INTERRUPTS
 from ...core.findings import Finding
 from ...core.kinds import BOOL, INT, LIST, SET, Kind, array, properties, texts
 from ...core.parsers import read_mac
@@ -130,6 +131,12 @@ class Controller(SdnObject):
             meaning="a network entity title such as 49.0001.1921.6800.1002.00",
         ),
     )
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        # its BGP sessions end
+        if change.action == "delete":
+            yield INTERRUPTS
 
     def check(self, item: Item) -> Iterable[Finding]:
         return _check_peers(item, "evpn")

@@ -7,6 +7,7 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+from types import SimpleNamespace
 
 import pytest
 from ansible.module_utils.testing import patch_module_args
@@ -224,6 +225,19 @@ def test_a_keyring_is_downloaded_once_and_checked(tmp_path, monkeypatch, capsys)
     assert _play(capsys, config=[wanted])["changed"] is False
     gone = _play(capsys, config=[{**wanted, "checksum": checksum}])
     assert gone["msg"].startswith(f"keyring_url: {source.as_uri()} cannot be downloaded: ")
+
+
+def test_plan_says_where_a_keyring_comes_from(tmp_path, monkeypatch):
+    monkeypatch.setattr(repositories, "ETC_APT", str(tmp_path))
+    key = {
+        "signed_by": str(tmp_path / "a.gpg"),
+        "keyring_url": "https://bob:hunter2@example.org/a.gpg",
+        "checksum": None,
+    }
+    params = {"config": [{"state": "present", **WANTED, **key}], "debian": [], "debian_release": None, "disable": []}
+    summary = repositories.converge(SimpleNamespace(params=params, check_mode=True)).changes[0].summary
+    assert summary.startswith("downloads the repository's signing key from https://")
+    assert "example.org" in summary and "hunter2" not in summary
 
 
 @pytest.mark.parametrize(

@@ -72,7 +72,7 @@ def test_removed_zone(api, monkeypatch):
     api.call("POST", "/cluster/sdn/zones", zone="lab", type="simple")
     api.call("PUT", "/cluster/sdn")
     step = {"step": "sdn", "modules": {"sdn": {"zones": [{"zone": "lab"}], "state": "deleted"}}}
-    assert planned(api, monkeypatch, step) == [("sdn", "change", "delete sdn lab destroys")]
+    assert planned(api, monkeypatch, step) == [("sdn", "change", "delete sdn lab")]
 
 
 def test_removed_fabric_interrupts_and_changed_plugin_does_not(api, monkeypatch):
@@ -81,7 +81,7 @@ def test_removed_fabric_interrupts_and_changed_plugin_does_not(api, monkeypatch)
     api.call("PUT", "/cluster/sdn")
     lists = {"fabrics": [], "ipams": [{"ipam": "netbox", "token": "new"}], "state": "overridden"}
     assert planned(api, monkeypatch, {"step": "sdn", "modules": {"sdn": lists}}) == [
-        ("sdn", "change", "delete sdn vpn destroys interrupts"),
+        ("sdn", "change", "delete sdn vpn interrupts"),
         ("sdn", "change", "update sdn netbox: token"),
     ]
 

@@ -106,9 +106,9 @@ def test_a_problem_names_the_kind_of_its_item(api, monkeypatch):
 
 
 def test_what_destroys_is_marked(api: StandIn, monkeypatch: Any) -> None:
-    api.pve.joinpath("user.cfg").write_text("group:ops::On call:\n")
-    steps = [{"step": "access", "modules": {"group": {"config": [{"groupid": "ops"}], "state": "deleted"}}}]
-    assert planned(api, monkeypatch, *steps) == [("access", "change", "delete group ops destroys")]
+    api.pve.joinpath("user.cfg").write_text("user:bob@pve:1:0::::::\n")
+    steps = [{"step": "access", "modules": {"user": {"config": [{"userid": "bob@pve"}], "state": "deleted"}}}]
+    assert planned(api, monkeypatch, *steps) == [("access", "change", "delete user bob@pve destroys")]
 
 
 @pytest.mark.parametrize(("new", "effects"), [(False, " moves data"), (True, "")])

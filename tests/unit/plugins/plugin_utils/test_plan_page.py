@@ -58,12 +58,13 @@ def test_network_has_a_line_for_each_interface_with_what_it_carries(tmp_path, mo
     World(tmp_path).write("etc/pve/ceph.conf", "[global]\ncluster_network = 10.99.1.0/24\n")
     assert page(week.plan_network(tmp_path)) == [
         "network on pve1:",
-        "! ens18: gives up 10.99.0.11/24, gateway 10.99.0.1 → unset  (interrupts)",
+        "! ens18: 10.99.0.11/24 moves to vmbr0, gateway 10.99.0.1 moves to vmbr0",
+        "    (interrupts)",
         "      carries the controller's connection",
         "! ens19: mtu 1500 → 9000  (interrupts)",
         "      carries Ceph's cluster network, corosync link 0",
-        "! vmbr0: new bridge on ens18, takes over 10.99.0.11/24, gateway 10.99.0.1",
-        "    (interrupts)",
+        "! vmbr0: new bridge on ens18, takes over 10.99.0.11/24, takes over gateway",
+        "    10.99.0.1  (interrupts)",
         "      carries the controller's connection",
         "! interrupts or destroys",
     ]
@@ -90,6 +91,7 @@ def test_what_hosts_have_in_common_appears_once(tmp_path):
         ({**ENS19, "comments": "corosync"}, "ens19: comments or other lines + # corosync", False),
         ({**ENS19, "post_up": ["ethtool -K ens19 tso off"]}, "+ post_up ethtool -K ens19 tso off", True),
         ({**ENS19, "routes": [{"to": "10.8.0.0/16", "via": "10.99.1.1"}]}, "routes +10.8.0.0/16 via 10.99.1.1", True),
+        ({"name": "ens18", "addresses": ["10.99.0.11/24"], "gateway": None}, "gateway 10.99.0.1 → unset", True),
         ({"name": "ens19", "state": "absent"}, "network on pve1: ! remove the configuration of ens19", True),
     ],
 )
@@ -125,7 +127,7 @@ def test_new_objects_have_summaries(tmp_path, monkeypatch):
     for words in (
         "create user bob@pve member of ops, with password",
         "create token bob@pve!laptop limited to its own ACL entries, never expires",
-        "ops gets the role PVEAuditor on / and below",
+        "create ACL entry / ops PVEAuditor ops gets the role PVEAuditor on / and below",
         "create vm 102 (app2) on pve1, memory 1 GiB, scsi0 2G on local, net0 on vmbr0 VLAN 30",
         "create backup job nightly all guests, to local, schedule 02:00, retention of the storage",
     ):

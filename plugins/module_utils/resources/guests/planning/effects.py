@@ -8,12 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....core.changes import Change
 from ....core.effects import DESTROYS, INTERRUPTS, MOVES_DATA
+from ....core.findings import listed
 from ....core.values import describe_memory
-from ....guests.guest import CONTAINER, VM
+from ....guests.guest import CONTAINER, VM, GuestKind
 from ....guests.options import GuestOptions
 from ..reading.settings import GuestState
-from .plan import GuestPlan
+from .plan import GuestPlan, plan_change
+from .restarts import list_waiting
 
 # Settings that never wait for a restart (vmconfig_hotplug_pending in PVE/QemuServer.pm and PVE/LXC/Config.pm).
 # For the others, only Proxmox can tell, and only afterwards.
@@ -85,6 +88,19 @@ def summarize_new_guest(guest: GuestOptions) -> str:
     if guest.running:
         facts.append("started")
     return ", ".join(facts)
+
+
+def summarize_restart(kind: GuestKind, change: Change) -> str:
+    """Return what a guest that keeps running only gets with a restart, and whether the run restarts it."""
+    plan = plan_change(kind, change)
+    if not (plan.existing and plan.existing.running) or plan.to_set.running is False:
+        return ""
+    waiting = listed(list(list_waiting(kind, change)))
+    if not plan.wanted.restart:
+        return waiting and f"{waiting} will only take effect after a restart"
+    if waiting or plan.existing.pending:
+        return f"the run restarts it for {waiting or listed(plan.existing.pending)}"
+    return "the run restarts it if a setting needs that" if stops_guest(plan, plan.existing) else ""
 
 
 def summarize_removal(plan: GuestPlan) -> str:

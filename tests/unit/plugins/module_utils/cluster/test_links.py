@@ -213,7 +213,7 @@ def test_dead_link_can_be_removed_but_not_the_last_working_one(cluster):
     cluster.broken, cluster.history = {2}, []
     assert "link 0 was kept" in refusal(cluster, nodes({1: 2}))
     planned = list(with_effects(converge(nodes({0: 1}))))
-    assert planned == [("remove cluster_links link 1", ("destroys", "interrupts"))]
+    assert planned == [("remove cluster_links link 1", ("interrupts",))]
     assert cluster.history == [{0: 1}]
 
 
