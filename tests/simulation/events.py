@@ -234,9 +234,9 @@ def snapshot(story, item, consent):
     _call_module(story, snapshots={"config": [item], "allow_remove": consent})
 
 
-def _draw_rollback(story):
+def _draw_rollback(story, variant=None):
     guest = story.guest(story.pick_guest([vmid for vmid, one in story.state.guests.items() if one.snapshots]))
-    consent = _draw_consent(story, guest.vmid, guest.name, is_right=story.random.random() < 0.6)
+    consent = _draw_consent(story, guest.vmid, guest.name, is_right=variant is None and story.random.random() < 0.8)
     return {"vmid": guest.vmid, "name": story.pick(guest.snapshots), "consent": consent}
 
 

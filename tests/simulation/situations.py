@@ -29,7 +29,7 @@ SITUATIONS = (
     "-> draft:exclude_tag change_by_hand:exclude edit:remove_guest|edit:change_memory&edit:override_guests",
     "-> night change_by_hand:add_volume|backups_are_lost|hour edit:destroy_with_backup draft:drop_policies",
     "-> edit:rebuild_guest hour edit:change_memory",
-    "-> snapshot hour snapshot|- rollback&snapshot:remove rollback",
+    "vm -> snapshot hour snapshot|- rollback:unconfirmed&rollback snapshot:remove",
     # what stands against the end of a guest
     f"-> night change_by_hand:protect {_DESTROY} change_by_hand:unprotect",
     f"-> night leave_lock {_REPLACE}&edit:change_memory|edit:remove_guest&migrate&drain unlock",
@@ -97,7 +97,7 @@ SITUATIONS = (
     "-> edit:add_pool change_by_hand:join_pool edit:add_pool|edit:remove_pool edit:remove_built_in|-",
 )
 # Each story goes on in this order where that of the seed before has about ended, so that a few seeds in a row meet all
-_DECK, _PER_STORY = random.Random(0).sample(SITUATIONS, len(SITUATIONS)), 4
+_DECK, _PER_STORY = random.Random(0).sample(SITUATIONS, len(SITUATIONS)), 3
 
 
 def _list_traits(story, item):
