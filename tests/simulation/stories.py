@@ -324,6 +324,10 @@ class Story:
             return self.random.choice(["node_returns", "node_returns", "recover"])
         if last in ("apply", "approve") and self.last_run.outcome.writes and self.random.random() < 0.12:
             return self.random.choice(["apply", "apply", "plan"])
+        # a situation takes its own backups
+        needs_backups = self.state.guests and not self.state.backups and "situations" not in self.layout
+        if last in ("apply", "approve") and needs_backups and self.random.random() < 0.6:
+            return "night"
         if self.events[-1].get("faults") and self.last_run.outcome.code != 0 and self.random.random() < 0.6:
             return last
         is_settled = world.is_whole and not (is_edited or self.list_drained() or self.list_recovered())
