@@ -167,7 +167,8 @@ def _insist(story, playbook, limit=None, **extra):
         suggested = _suggest_variables(text)
         is_advised = _mend_cluster(story, text) or suggested or _mend_inventory(story, text)
         is_advised = _settle_doubts(story, " ".join(" ".join(_list_errors(outcome)).split())) or is_advised
-        if "Errors in the inventory" in text or (playbook in ("site", "recover") and not is_advised):
+        is_invalid = "Errors in the inventory" in text and variables == story.checkout.variables
+        if is_invalid or (playbook in ("site", "recover") and not is_advised):
             correct_inventory(story)
         attempts += variables == story.checkout.variables
         extra |= suggested

@@ -48,8 +48,15 @@ def replacements_are_whole(story, run):
             continue
         if not (new and new.volumes):
             yield f"destroys a guest without a successor: {vmid}"
-        elif vmid in run.restored.values() and old.name and (new.name, new.kind) != (old.name, old.kind):
+        elif vmid in run.restored.values() and old.name not in ("", new.name) and not _is_declared_as(run, new):
             yield f"replaces a guest with the backup of another: {vmid}"
+
+
+def _is_declared_as(run, guest):
+    """The restore takes the backup of the guest that the inventory has under that VMID, and the consent names the other."""
+    return any(
+        str(one["vmid"]) == guest.vmid and one.get("name") == guest.name for one in run.variables.get("pve_guests", ())
+    )
 
 
 def _list_ties(state, guest):
