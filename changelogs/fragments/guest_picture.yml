@@ -4,8 +4,8 @@ breaking_changes:
     vm, container - a bridge that no node has is refused, even for a guest that stays off, so that a typo no longer leaves a guest
     that cannot start. If a later task creates the bridge or VNet, move that task ahead of the guest.
   - >-
-    ha_resource, ha_group, ha_rule - a change by which HA would start or migrate a guest is refused if that is certain to fail, or if
-    guest_migrate would refuse it. Remove the obstacle that the message names, or request the state stopped until then.
+    ha_resource, ha_group, ha_rule - a change by which HA would start or migrate a guest is refused if that is certain to fail, or
+    if guest_migrate would refuse it. Remove the obstacle that the message names, or request the state stopped until then.
 minor_changes:
   - The plan shows the migrations that a rule or group of HA causes, and an approval covers no others.
   - vm, container - the options planned_nodes and require_planned_nodes keep new guests on the nodes that a plan has shown.
@@ -13,8 +13,8 @@ minor_changes:
   - The validation warns of a container's gateway outside its subnet.
 bugfixes:
   - >-
-    A start on a node that lacks the guest's storage, volume, bridge, mapping or snippet is an x in the plan, and is refused before
-    the guest is changed.
+    A start on a node that lacks the guest's storage, volume, bridge, mapping or snippet is an x in the plan, and is refused
+    before the guest is changed.
   - New, grown, moved and cloned volumes and new replicas that do not fit their storage are refused.
   - A new replication job is checked with the volumes that the same run gives its guest, before the guest is changed.
   - The plan checks guests against the storages and VNets as the same run leaves them.

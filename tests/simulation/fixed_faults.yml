@@ -86,7 +86,8 @@
       commit: false
       edits:
         - variable: pve_guests
-          set: {vmid: 101, name: app101, kind: container, node: pve1, storage: tank, disk: 2G, image: 'local:vztmpl/debian.tar.zst'}
+          set: {vmid: 101, name: app101, kind: container, node: pve1, storage: tank, disk: 2G,
+                image: 'local:vztmpl/debian.tar.zst'}
     - {do: apply}
     - do: edit
       commit: false

@@ -14,6 +14,7 @@ FILES = {
         "dir: local\n\tpath /var/lib/vz\n\tcontent backup,import,iso,vztmpl\n\n"
         "zfspool: tank\n\tpool tank\n\tcontent images,rootdir\n\n"
     ),
+    "mapping/usb.cfg": "licence\n\tmap id=0529:0001,node=pve1\n",
     # below /etc/pve/../..
     f"../../var/lib/vz/template/cache/{TEMPLATE.rpartition('/')[2]}": "",
 }
