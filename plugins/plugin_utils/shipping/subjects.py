@@ -18,6 +18,13 @@ from . import sources
 _REGISTRIES = ("module_utils.operations.planned", "module_utils.resources.shipped")
 _HA = ("ha_group", "ha_resource", "ha_rule")
 _BATCHES = ("resources", "resources_info")
+_ONLY_FOR_CHANGES = (
+    "ceph.osd.apply",
+    "core.history.recorder",
+    "network.connectivity",
+    "network.transaction",
+    "resources.tracking.tasks",
+)
 
 
 def reduced(module: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
@@ -52,29 +59,31 @@ def _unused(module: str, arguments: Mapping[str, Any]) -> list[str]:
     """A comparison writes no history, and needs some files only for one of its options."""
     if module != "planned_changes":
         return []
-    by_option = {"wait": "module_utils.lease.turn", "tracking": "module_utils.resources.tracking.run"}
-    calls = [options or {} for step in arguments["steps"] for options in step["modules"].values()]
-    takes_back = any("take_back_from" in options for options in calls)
-    excludes = any(batch.EXCLUDED in step["modules"] for step in arguments["steps"])
-    excludes |= any(request.get("excluded") for request in arguments.get("tracking", ()))
-    osd_states = {(step["modules"].get("ceph_osd") or {}).get("state") for step in arguments["steps"]}
-    names = {name for step in arguments["steps"] for name in step["modules"]}
-    of_cluster = "ha" in names or any(not name.startswith("pbs_") for name in batch.runners(names))
-    has_resources = of_cluster or batch.runners(names) or arguments.get("tracking")
-    return [
-        *(() if has_resources else ("module_utils.resources.run", "module_utils.resources.relations.prediction")),
-        *(() if of_cluster else ("module_utils.resources.relations.cluster_state",)),
-        *(() if "absent" in osd_states else ("module_utils.ceph.osd.removal", "module_utils.ceph.osd.neighbors")),
-        *(() if excludes else ("module_utils.resources.exclusion",)),
-        *(() if takes_back else ("module_utils.disks.take_back", "module_utils.ceph.osd.take_back")),
-        "module_utils.ceph.osd.apply",
-        *(() if "gathered" in osd_states else ("module_utils.ceph.osd.gathering",)),
-        "module_utils.core.history.recorder",
-        "module_utils.network.connectivity",
-        "module_utils.network.transaction",
-        "module_utils.resources.tracking.tasks",
-        *(file for name, file in by_option.items() if not arguments.get(name)),
-    ]
+    names: set[str] = set()
+    osd_states = set()
+    takes_back = False
+    for step in arguments["steps"]:
+        names.update(step["modules"])
+        osd_states.add((step["modules"].get("ceph_osd") or {}).get("state"))
+        takes_back |= any("take_back_from" in (options or {}) for options in step["modules"].values())
+    tracking = arguments.get("tracking", ())
+    resources = batch.runners(names)
+    of_cluster = "ha" in names or any(not name.startswith("pbs_") for name in resources)
+    needs = {
+        ("resources.run", "resources.relations.prediction"): of_cluster or resources or tracking,
+        ("resources.relations.cluster_state",): of_cluster,
+        ("resources.exclusion",): batch.EXCLUDED in names or any(request.get("excluded") for request in tracking),
+        ("resources.tracking.run",): tracking,
+        ("lease.turn",): arguments.get("wait"),
+        ("ceph.osd.removal", "ceph.osd.neighbors"): "absent" in osd_states,
+        ("ceph.osd.gathering",): "gathered" in osd_states,
+        ("disks.take_back", "ceph.osd.take_back"): takes_back,
+    }
+    unused = list(_ONLY_FOR_CHANGES)
+    for files, is_needed in needs.items():
+        if not is_needed:
+            unused += files
+    return [f"module_utils.{file}" for file in unused]
 
 
 def _with_work(modules: Mapping[str, Any], kept: Collection[str]) -> dict[str, Any]:
