@@ -7,3 +7,4 @@ bugfixes:
   - A recovery, a shutdown, a startup, a drain and the end of a maintenance fail if their goal does not hold at their end, or if
     a node has gone offline meanwhile. A recovery says what it leaves open, and why.
   - The removal of a node no longer purges an OSD whose disk is in another node, and that only has its old place in the CRUSH map.
+  - A new guest is refused if a replication job would delete the replicas that an earlier guest with its VMID has left.

@@ -472,6 +472,8 @@ def _find_home(view: ClusterView, vmid: str) -> str:
 
 def _check_guests(api: Api, changes: Sequence[Any], targets: Mapping[str, str]) -> Iterator[Finding]:
     """C(targets): those that the new jobs get, by ID."""
+    if not changes:
+        return
     forecast = api.forecast or Forecast()
     state = LiveState(api, forecast, LiveItems(api, forecast).items)
     for change in changes:

@@ -19,6 +19,7 @@ from ...core.findings import Finding, listed
 from ...core.lost_node import advice
 from ...view.cluster import ClusterView
 from ...view.replication import guest_of
+from ...view.volume_users import list_owned_volumes
 from ..backups import gaps
 from . import copies
 from .copies import may_hold
@@ -52,6 +53,11 @@ def find_reason_to_keep(api: Api, job_id: str, target: str) -> str:
     return ""
 
 
+def list_at_risk(view: ClusterView, node: str, vmid: int | str) -> list[str]:
+    """Return the volumes that a job may delete. Those that a recovery has set aside have no snapshots of a job."""
+    return [volume for volume in view.find_replica_volumes(node, vmid) if "-kept-" not in volume]
+
+
 def check_start(api: Api, change: Change, target: str) -> Iterator[Finding]:
     """Refuse to create or enable a job if only its target has some volumes of the guest."""
     vmid, view = int(guest_of(change.key)), ClusterView(api)
@@ -59,7 +65,13 @@ def check_start(api: Api, change: Change, target: str) -> Iterator[Finding]:
     if guest is None or guest.node not in view.online_nodes:
         return
     home = guest.node
-    if unique := sorted(set(view.find_replica_volumes(target, vmid)).difference(view.find_replica_volumes(home, vmid))):
+    at_risk, originals = set(list_at_risk(view, target, vmid)), set(view.find_replica_volumes(home, vmid))
+    # a stray volume of the same name is another one. A snapshot may use volumes that the configuration does not show.
+    if at_risk and "parent" not in view.read_config(guest).settings:
+        originals.intersection_update(list_owned_volumes(view, guest))
+    if unique := sorted(at_risk - originals):
         problem = f"the job may delete {listed(unique)} on {target}, which {home} does not have"
+        if not set(unique).isdisjoint(view.find_replica_volumes(home, vmid)):
+            problem = f"the job may delete {listed(unique)} on {target}, which the guest does not use"
         hint = volumes.advise_freeing(view, target, unique, "Set disable: true. If the data is not needed,")
         yield change.finding("", problem, f"{hint}. {RESCUE}")

@@ -31,6 +31,16 @@ def list_jobs(view: ClusterView, vmid: str, *, with_existing: bool) -> Iterator[
             yield PlannedJob(item.key, target, not item.values.get("disable"), item.where)
 
 
+def list_new_targets(view: ClusterView, vmid: str) -> dict[str, str]:
+    """Return by ID where the enabled jobs lead that the same call creates for a new guest."""
+    targets = {}
+    for job_id, item in _read_list(view.api, vmid)[0].items():
+        is_new = all(job.id != job_id for job in view.jobs)
+        if is_new and item.values.get("target") and not (item.absent or item.values.get("disable")):
+            targets[job_id] = str(item.values["target"])
+    return targets
+
+
 def _read_list(api: Api, vmid: str) -> tuple[dict[str, Wanted], bool]:
     """Return the guest's listed jobs by ID, and whether its other jobs are removed."""
     for part in api.forecast.parts if api.forecast else ():

@@ -14,9 +14,11 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.apply import lock_timeouts
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.modules import resources
 
 from .lost_node import fixture_site  # noqa: F401
 
@@ -93,3 +95,43 @@ def test_one_file_frees_volumes_and_says_how():
         "module_utils/resources/guests/images.py",
         "module_utils/resources/guests/image_files/snippets.py",
     }
+
+
+NEW = {"vmid": 102, "name": "files", "node": "pve1", "disks": {"scsi0": {"storage": "tank", "size": "1M"}}}
+JOB = {"id": "102-0", "type": "local", "target": "pve2"}
+
+
+def lose_configuration(site):
+    site.add_vm(102, "files", "tank", start=False, node="pve1")
+    site.replicate("102-0", "pve2")
+    (site.pve / "nodes/pve1/qemu-server/102.conf").unlink()
+
+
+@pytest.mark.parametrize(("node", "place"), [("pve1", "pve2"), ("pve2", "pve1"), ("pve3", "pve2")])
+def test_new_guest_does_not_wake_the_job_of_an_earlier_one(site, node, place):
+    lose_configuration(site)
+    options = {"config": [NEW | {"node": node}], "ignore_volumes": ["102 files"]}
+    assert f"of an earlier guest would delete {VOLUME} on {place}" in site.module(VirtualMachine, **options)["msg"]
+    assert site.writes == []
+    site.call("DELETE", "/cluster/replication/102-0", force=1)
+    assert site.module(VirtualMachine, **options)["changed"]
+
+
+@pytest.mark.parametrize("check", [True, False])
+def test_new_guest_gets_no_job_to_the_replicas_of_an_earlier_one(site, monkeypatch, check):
+    def start(connect):
+        monkeypatch.setattr(batch.Connections, "client", lambda own, _runner: connect(own.module))
+        resources.main()
+
+    lose_configuration(site)
+    site.call("DELETE", "/cluster/replication/102-0", force=1)
+    config = {"vm": {"config": [NEW], "ignore_volumes": ["102 files"]}, "replication_job": {"config": [JOB]}}
+    result = site.run(start, config=config, check=check)
+    assert f"102-0 may delete {VOLUME} on pve2" in result["msg"] and site.writes == []
+
+
+def test_stray_volume_is_no_original_of_a_replica(site):
+    lose_configuration(site)
+    site.call("DELETE", "/cluster/replication/102-0", force=1)
+    site.module(VirtualMachine, config=[NEW], ignore_volumes=["102 files"])
+    assert f"the job may delete {VOLUME} on pve2" in site.module(ReplicationJob, config=[JOB])["msg"]

@@ -321,7 +321,9 @@ def test_nothing_deletes_the_replica_while_the_node_of_its_guest_is_dead(site):
 
 
 def test_removal_of_a_node_names_the_replica_of_a_guest_that_was_given_up(site):
-    api = SimpleNamespace(get=functools.partial(site.call, "GET"), client=SimpleNamespace(version=(9, 2)))
+    api = SimpleNamespace(
+        host="pve.example", get=functools.partial(site.call, "GET"), client=SimpleNamespace(version=(9, 2))
+    )
     found = [one.problem for one in references.find(api, "pve1", {120: "pve2"}) if not isinstance(one, references.Edit)]
     assert found == [f"the replica {DISK} stays on pve2, because it is the last copy of guest 110"]
 

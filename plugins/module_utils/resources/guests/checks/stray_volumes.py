@@ -12,6 +12,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Collection, Iterator
 
+from ....control.volumes import advise_freeing
 from ....core.errors import ConnectionLost
 from ....core.findings import Finding, listed
 from ....guests.guest import CONTAINER, VM
@@ -19,6 +20,7 @@ from ....guests.options import GuestOptions
 from ....guests.storages import NodeStorage
 from ....guests.volume_id import VolumeId
 from ....view.cluster import ClusterView
+from ...replication import last_copy, outlook
 from ..planning.plan import GuestPlan
 
 _SUBVOLUME_TYPES = ("zfspool",)
@@ -28,7 +30,10 @@ _FILE_TYPES = ("dir", "nfs", "cifs", "glusterfs", "btrfs")
 def check_stray_volumes(plan: GuestPlan, view: ClusterView, ignore_volumes: Collection[str]) -> Iterator[Finding]:
     """Refuse a guest beside such volumes on its own storages, and warn of those on other storages."""
     consent = f"{plan.vmid} {plan.wanted.name}".strip()
-    if plan.vmid in view.guests or consent in ignore_volumes:
+    if plan.vmid in view.guests:
+        return
+    yield from _check_old_replicas(plan, view)
+    if consent in ignore_volumes:
         return
     own_storages = set(plan.after.list_storages().values())
     on_own_storages, elsewhere = [], []
@@ -53,6 +58,28 @@ def check_stray_volumes(plan: GuestPlan, view: ClusterView, ignore_volumes: Coll
         yield plan.refuse("vmid", problem, hint)
     elif elsewhere:
         yield plan.warn("vmid", f"{listed(elsewhere)} has this VMID, and may hold the data of an earlier guest")
+
+
+def _check_old_replicas(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
+    """A job deletes the replicas that its guest does not use, and a migration runs even a disabled one.
+
+    The consent to ignore volumes does not give them up.
+    """
+    if not any(view.can_hold_replicas(node, storage) for node in view.nodes for storage in view.storages):
+        return
+    for job in view.list_jobs(plan.vmid):
+        node = job.source if job.target == plan.after.node else job.target
+        found = last_copy.list_at_risk(view, node, plan.vmid)
+        if not job.leaving and (found or view.is_offline(node)):
+            problem = f"the replication job {job.id} of an earlier guest would delete {listed(found) or 'its replicas'} on {node}"
+            yield plan.refuse("vmid", problem, f"To remove the job and keep them, run 'pvesr delete {job.id} --force'")
+    for job_id, target in outlook.list_new_targets(view, plan.vmid).items():
+        if target != plan.after.node and (found := last_copy.list_at_risk(view, target, plan.vmid)):
+            problem = (
+                f"the replication job {job_id} may delete {listed(found)} on {target}, which an earlier guest has left"
+            )
+            hint = advise_freeing(view, target, found, "Give the job disable: true. If the data is not needed,")
+            yield plan.refuse("vmid", problem, hint)
 
 
 def _takes_data_from(wanted: GuestOptions, volume: str) -> bool:
