@@ -11,7 +11,10 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.details imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.images import GuestImage
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.planning.restarts import list_waiting
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.planning.restarts import (
+    list_waiting,
+    may_wait,
+)
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.jobs import SyncJob
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
@@ -208,3 +211,35 @@ def test_rebuild_names_the_guest_its_loss_and_its_origin():
     new = {"disks.scsi0.import_from": "local:import/a.raw"}
     change = Change("rebuild", "vm 1", (), {"volumes": ["tank:a"]}, new, ("loses tank:a",), "app")
     assert shown(in_plan(change)).endswith("rebuild vm 1 (app): loses tank:a created again from local:import/a.raw")
+
+
+@pytest.mark.parametrize(
+    ("existing", "wanted", "restarts"),
+    [
+        ({}, {"memory": 2048}, True),
+        ({}, {"disks": {"scsi0": {"ssd": True}}}, True),
+        ({}, {"disks": {"scsi0": {"size": "3G", "backup": False}, "scsi1": DISK}}, False),
+        ({}, {"cpulimit": 2, "shares": 500, "balloon": 256}, False),
+        ({"hotplug": "disk,memory", "numa": True, "memory": 1024}, {"memory": 2048}, False),
+    ],
+)
+def test_restart_is_only_marked_if_a_setting_needs_it(tmp_path, monkeypatch, existing, wanted, restarts):
+    api = open_cluster(tmp_path, monkeypatch, vm=[VM | existing])
+    config = [{"vmid": 101, "restart": True, **wanted}]
+    assert plan(api, monkeypatch, vm=config)[0]["effects"] == (["interrupts"] if restarts else [])
+    assert bool(api.module(VirtualMachine, config=[config[0] | {"restart": False}]).get("pending")) == restarts
+
+
+@pytest.mark.parametrize(
+    ("definition", "before", "to_set", "to_unset", "is_unsure"),
+    [
+        (VirtualMachine, {}, {"usb": {"usb0": {"host": "spice"}}}, (), True),
+        (Container, {"rootfs": DISK}, {"rootfs": DISK | {"replicate": False}}, (), True),
+        (Container, {"mounts": {"mp0": DISK}}, {"mounts": {"mp0": DISK | {"backup": True}}}, (), True),
+        (Container, {"memory": 1024}, {}, ("memory",), True),
+        (Container, {"rootfs": DISK | {"replicate": False}}, {"mounts": {"mp0": DISK | {"backup": True}}}, (), False),
+    ],
+)
+def test_what_only_some_releases_apply_at_once_may_wait(definition, before, to_set, to_unset, is_unsure):
+    change = changes.Change("update", "101", None, changes.Present("101", None, before, {}), to_set, to_unset)
+    assert may_wait(definition.kind, change) == is_unsure

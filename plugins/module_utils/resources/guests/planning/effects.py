@@ -12,16 +12,11 @@ from ....core.changes import Change
 from ....core.effects import DESTROYS, INTERRUPTS, MOVES_DATA
 from ....core.findings import listed
 from ....core.values import describe_memory
-from ....guests.guest import CONTAINER, VM, GuestKind
+from ....guests.guest import GuestKind
 from ....guests.options import GuestOptions
 from ..reading.settings import GuestState
 from .plan import GuestPlan, plan_change
 from .restarts import list_waiting
-
-# Settings that never wait for a restart (vmconfig_hotplug_pending in PVE/QemuServer.pm and PVE/LXC/Config.pm).
-# For the others, only Proxmox can tell, and only afterwards.
-_COMMON = {"description", "hookscript", "onboot", "pool", "protection", "startup", "tags"}
-_APPLIED_AT_ONCE = {VM: {*_COMMON, "name"}, CONTAINER: {*_COMMON, "hostname", "cores", "memory", "swap"}}
 
 
 def list_effects(plan: GuestPlan) -> Iterator[str]:
@@ -44,8 +39,7 @@ def _detaches_disk(plan: GuestPlan) -> bool:
 def stops_guest(plan: GuestPlan, existing: GuestState) -> bool:
     if plan.is_removal or plan.to_set.running is False:
         return True
-    may_be_pending = existing.pending or plan.changed - _APPLIED_AT_ONCE[plan.kind]
-    return bool(may_be_pending) and plan.wanted.restart
+    return plan.wanted.restart and (bool(existing.pending) or plan.may_wait)
 
 
 def _disconnects_device(plan: GuestPlan) -> bool:

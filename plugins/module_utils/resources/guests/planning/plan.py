@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ....core.changes import Change
 from ....core.findings import Finding
@@ -16,6 +16,7 @@ from ....guests.options import GuestOptions, parse_options
 from ..options import notes
 from ..options.written import DEFAULTS, DESCRIPTIVE, Written
 from ..reading.settings import GuestState
+from .restarts import may_wait
 
 
 @dataclass(frozen=True)
@@ -33,6 +34,7 @@ class GuestPlan:
     C(wanted): its item. C(before): the C(existing) guest, or what a new copy inherits. C(to_set): the options that the run
     writes. C(changed): their names, and those of the options that it unsets.
     C(first_storages): where the call that clones puts the volumes. C(rewrites_password): C(update_password) is V(always).
+    C(may_wait): a running guest may only get some of the change with a restart.
     """
 
     vmid: str
@@ -49,6 +51,7 @@ class GuestPlan:
     first_storages: tuple[str, ...] = ()
     written: Written = field(default_factory=Written)
     rewrites_password: bool = False
+    may_wait: bool = False
 
     @property
     def is_new(self) -> bool:
@@ -138,4 +141,5 @@ def plan_change(kind: GuestKind, change: Change) -> GuestPlan:
         before, existing = parse_options(change.present.values), GuestState.from_row(change.present.raw)
         after = parse_options({**change.present.values, **change.to_set, **dict.fromkeys(change.to_unset)})
     to_set, changed = parse_options(change.to_set), frozenset({*change.to_set, *change.to_unset})
-    return GuestPlan(change.key, kind, change.action, change.where, wanted, before, after, to_set, changed, existing)
+    plan = GuestPlan(change.key, kind, change.action, change.where, wanted, before, after, to_set, changed, existing)
+    return replace(plan, may_wait=existing is not None and may_wait(kind, change))

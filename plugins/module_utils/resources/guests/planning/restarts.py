@@ -45,6 +45,27 @@ _FIXED_OF_NIC = {"model", "macaddr", "queues", "mtu"}
 # Calls of their own grow and move a volume
 _LIVE_OF_MOUNT = {"size", "storage", "backup", "replicate"}
 _LIVE_OF_AGENT = {"fstrim_cloned_disks", "freeze_fs", "sync_time_on_resume"}
+# Whether these wait also depends on the release, or on the guest's system
+_UNSURE = {"agent", "usb", "devices"}
+_UNSURE_OF_MOUNT = {"backup", "replicate"}
+
+
+def may_wait(kind: GuestKind, change: Change) -> bool:
+    """Return False only if every release applies the whole update at once."""
+    if any(list_waiting(kind, change)) or _UNSURE.intersection({*change.to_set, *change.to_unset}):
+        return True
+    if kind is not CONTAINER:
+        return False
+    before = _list_volumes(change.present.values if change.present else {})
+    for slot, new in _list_volumes(change.to_set).items():
+        if before.get(slot) and new and _UNSURE_OF_MOUNT & _list_differing(before[slot], new):
+            return True
+    return "memory" in change.to_unset
+
+
+def _list_volumes(container: Values) -> dict[str, Values]:
+    mounts = get_table(container, "mounts")
+    return {"rootfs": get_table(container, "rootfs"), **{slot: get_table(mounts, slot) for slot in mounts}}
 
 
 def list_waiting(kind: GuestKind, change: Change) -> Iterator[str]:

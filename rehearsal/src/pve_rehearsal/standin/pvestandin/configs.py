@@ -55,12 +55,14 @@ MACHINE = Sort(
     ("images", "vm images"),
     re.compile(
         r"name|description|onboot|startup|protection|hookscript|tags|lock|cpulimit|cpuunits|net\d+|ipconfig\d+|ci\w+|sshkeys"
-        r"|unused\d+"
+        r"|unused\d+|shares|migrate_downtime|migrate_speed|vmstatestorage|nameserver|searchdomain"
     ),
     re.compile(r"(?:scsi|virtio|usb)\d+"),
     changed="checksum mismatch (file change by other user?)",
 )
 _CLOUD_INIT = re.compile(r"[^,]*[:/](vm-\d+-)?cloudinit(\.(raw|qcow2))?(,|$)")
+_FEATURES = {"vcpus": "cpu", "memory": "memory", "tablet": "usb"}
+_FIXED_OF_DRIVE = ("aio", "cache", "discard", "iothread", "product", "queues", "ro", "ssd", "vendor")
 SORTS = {one.kind: one for one in (CONTAINER, MACHINE)}
 
 
@@ -180,9 +182,7 @@ def change(
     runs = guests.running(vmid)
 
     def ready(key: str) -> bool:
-        if key == "vcpus" and "cpu" in split_list(guest.current.get("hotplug", "")):
-            return True
-        if sort is MACHINE and sort.volume.fullmatch(key) and _only_replicate_differs(guest, key):
+        if sort is MACHINE and _is_taken_live(guest, key):
             return True
         return not runs or bool(sort.at_once.fullmatch(key) or (sort.added.fullmatch(key) and key not in guest.current))
 
@@ -192,12 +192,18 @@ def change(
         volumes.free(volid)
 
 
-def _only_replicate_differs(guest: Guest, key: str) -> bool:
-    """A running VM takes that at once (vmconfig_update_disk)."""
-    if key not in guest.current or key not in guest.pending:
+def _is_taken_live(guest: Guest, key: str) -> bool:
+    """What a running VM takes at once under a condition (vmconfig_hotplug_pending, vmconfig_update_disk)."""
+    if key in _FEATURES:
+        hotplug = str(guest.current.get("hotplug", "1"))
+        return _FEATURES[key] in split_list("network,disk,usb" if hotplug == "1" else hotplug)
+    if key == "balloon":
+        return (str(guest.current.get(key)) == "0") == (str(guest.pending.get(key)) == "0")
+    is_drive = MACHINE.volume.fullmatch(key) and not key.startswith(("efidisk", "tpmstate"))
+    if not (is_drive and key in guest.current and key in guest.pending):
         return False
     (old, old_keys), (new, new_keys) = (devices.parse(str(part[key])) for part in (guest.current, guest.pending))
-    return (old, {**old_keys, "replicate": ""}) == (new, {**new_keys, "replicate": ""})
+    return old == new and all(old_keys.get(name) == new_keys.get(name) for name in _FIXED_OF_DRIVE)
 
 
 def _require_one_cloud_init(guest: Guest, settings: Config) -> None:
