@@ -204,7 +204,9 @@ def test_certificate_has_its_names_its_end_and_the_reason():
 
 def test_guest_that_the_run_stops_waits_for_nothing(tmp_path, monkeypatch):
     api = open_cluster(tmp_path, monkeypatch, vm=[VM])
-    assert "restart" not in shown(plan(api, monkeypatch, vm=[{"vmid": 101, "memory": 2048, "running": False}]))
+    config = [{"vmid": 101, "memory": 2048, "running": False}]
+    assert "restart" not in shown(plan(api, monkeypatch, vm=config))
+    assert "pending" not in api.module(VirtualMachine, config=config)
 
 
 def test_rebuild_names_the_guest_its_loss_and_its_origin():

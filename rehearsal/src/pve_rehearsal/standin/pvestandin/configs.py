@@ -281,8 +281,17 @@ def start(of: str, node: str, vmid: str) -> None:
 
 
 def stop(vmid: str, lock: str | None = None) -> None:
+    """Pending changes are applied when a guest has stopped (vm_stop_cleanup, lxc-pve-poststop-hook)."""
     require_unlocked(MACHINE, {"lock": lock})
+    ran = guests.running(vmid)
     guests.switch(vmid, False)
+    known = pvefiles.guests().get(vmid)
+    if not (ran and known):
+        return
+    guest = guests.read(known["node"], vmid, known["type"])
+    if guest.pending:
+        _apply(SORTS[known["type"]], guest, set(split_list(guest.pending.pop("delete", ""))), lambda _key: True)
+        guests.write(known["node"], vmid, guest, known["type"])
 
 
 def destroy(of: str, node: str, vmid: str, unreferenced: bool = False) -> None:
