@@ -83,6 +83,11 @@ class Api:
         return self._comparison.within(seconds)
 
     @property
+    def sees_all(self) -> bool:
+        """For any other user or token, Proxmox silently leaves out of a list what it may not use."""
+        return self.user == "root@pam"
+
+    @property
     def installed(self) -> bool:
         """Whether Proxmox, or Ceph if it is required, is installed."""
         return self.ceph is not None if self.on_ceph else self.client.installed

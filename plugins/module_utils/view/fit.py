@@ -254,7 +254,7 @@ def _has_snippet(view: ClusterView, volume: str, node: str) -> bool:
     if not storage.is_enabled_on(node):
         return False
     stored = [snippet.id for snippet in view.list_volumes(node, storage.name, "snippets")]
-    return volume in stored or (view.is_remote and not stored and "!" in view.api.user)
+    return volume in stored or not (stored or view.api.sees_all)
 
 
 def _check_snippets(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:

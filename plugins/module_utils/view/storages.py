@@ -115,9 +115,9 @@ class StorageView(NodeView):
         return name_of(volume) in {name_of(found.id) for found in self.list_volumes(node, find_storage(volume))}
 
     def lacks_local_volume(self, node: str, volume: str) -> bool:
-        """Shared storages are not listed, which may take long. A storage that does not answer, or a token, tells nothing."""
+        """Shared storages are not listed, which may take long. A missing answer, or a filtered one, tells nothing."""
         storage, parsed = self.get_settled_storage(find_storage(volume)), VolumeId.parse(volume)
-        if not (parsed and storage.is_local) or "!" in self.api.user:
+        if not (parsed and storage.is_local and self.api.sees_all):
             return False
         try:
             return not self.lists_volume(node, volume)

@@ -96,8 +96,8 @@ def _check_hidden_volumes(view: ClusterView, picture: Picture) -> Iterator[Findi
 
 def _is_needed_now(view: ClusterView, picture: Picture, obstacle: Obstacle) -> bool:
     """Proxmox allocates a volume at once, and looks for the hook script when that setting changes. The rest waits for a start."""
-    if obstacle.kind == "mapping" and view.is_remote and "!" in view.api.user:
-        # a token may start a guest whose mapping it does not see
+    if obstacle.kind == "mapping" and not view.api.sees_all:
+        # one may start a guest without seeing its mapping
         return False
     if obstacle.hint == INACTIVE_HINT and not view.api.only_compares:
         # Proxmox tries to activate the storage once more

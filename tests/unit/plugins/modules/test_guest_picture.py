@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import run as resources_run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import record
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources
 
@@ -138,6 +139,16 @@ def test_start_on_a_storage_that_the_same_run_enables_is_in_doubt(rack):
     step = {"storage": [{"storage": "tank", "nodes": ["pve1", "pve3"]}], "vm": [{"vmid": 101, "running": True}]}
     assert [line["new"] for line in plan(rack, step) if line["action"] == "pending"] == [{"awaits": ["storage tank"]}]
     assert not apply(rack, step)["failed"]
+
+
+@pytest.mark.parametrize("user", ["root@pam", "ops@pve", "ops@pve!ci"])
+@pytest.mark.parametrize("hidden", ["tank", "local"])
+def test_list_that_may_be_filtered_for_few_privileges_refuses_no_start(rack, monkeypatch, user, hidden):
+    rack.put("pve3", "var/lib/vz/snippets/hook.sh")
+    rack.add_vm(101, "web", "tank", start=False, hookscript="local:snippets/hook.sh")
+    rack.edits[f"/nodes/pve3/storage/{hidden}/content"] = lambda _rows: []
+    monkeypatch.setattr(resources_run, "asking", lambda _params: user)
+    assert apply(rack, {"vm": [{"vmid": 101, "running": True}]})["failed"] == (user == "root@pam")
 
 
 def test_start_with_its_repair_works(rack):

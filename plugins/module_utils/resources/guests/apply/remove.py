@@ -97,13 +97,13 @@ def _free_remaining_volumes(api: Api, upid: str) -> None:
 
 
 def _is_gone(api: Api, node: str, volume: str, content: str) -> bool:
-    """It takes a listing of the storage without the volume. A token may not see it there.
+    """It takes a listing of the storage without the volume. Only root is sure to see it there.
 
     The listing is also empty for a content type that the storage no longer has (volume_list in PVE/Storage.pm).
     """
     view, storage = ClusterView(api), find_storage(volume)
     with contextlib.suppress(ApiError):
-        if "!" in api.user or not takes(view.get_storage(storage).content, content):
+        if not (api.sees_all and takes(view.get_storage(storage).content, content)):
             return False
         return all(stored.id != volume for stored in view.list_volumes(node, storage, content))
     return False
