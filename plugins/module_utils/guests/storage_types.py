@@ -44,6 +44,8 @@ class Abilities:
     fixed_size: Collection[str] = ()
     # an image takes its whole size at once
     reserves: bool = False
+    # a copy can take less than its data
+    may_compress: bool = False
     # a container can have a volume of the size 0
     unlimited: bool = False
     # an offline migration needs the same stream on both sides. None if that is not known
@@ -81,6 +83,7 @@ _WITH_SUBVOLUMES = replace(
     _COPY_ON_WRITE,
     formats=(RAW, SUBVOL),
     snapshots=(RAW, SUBVOL),
+    may_compress=True,
     unlimited=True,
     streamed=(RAW, SUBVOL),
     streamed_snapshots=(RAW, SUBVOL),
@@ -107,8 +110,16 @@ TYPES = {
         reserves=True,
         stream="zfs",
     ),
-    "zfs": replace(_COPY_ON_WRITE, checks_format=True, only_latest=True, needs_base=True, unit=MIB, reserves=True),
-    "rbd": replace(_COPY_ON_WRITE, needs_base=True, unit=MIB, stream="bytes", streamed=(RAW,)),
+    "zfs": replace(
+        _COPY_ON_WRITE,
+        checks_format=True,
+        only_latest=True,
+        needs_base=True,
+        unit=MIB,
+        reserves=True,
+        may_compress=True,
+    ),
+    "rbd": replace(_COPY_ON_WRITE, needs_base=True, unit=MIB, may_compress=True, stream="bytes", streamed=(RAW,)),
     "iscsi": _LUNS,
     "iscsidirect": _LUNS,
 }

@@ -16,9 +16,9 @@ from ...view.cluster import ClusterView
 from ...view.fit import list_obstacles
 from ..guests.migration_plan import Migration
 from ..relations import bridges
-from ..relations.feasibility import ADD_OR_MOVE, LACKS, describe_space, with_providers
+from ..relations.feasibility import ADD_OR_MOVE, LACKS, with_providers
 from ..relations.picture import Picture
-from ..relations.space import check_space
+from ..relations.space import check_space, describe_space
 from ..replication.readiness import Readiness
 from ..transfer_addresses import check_addresses
 

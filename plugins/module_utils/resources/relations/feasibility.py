@@ -21,12 +21,15 @@ from ...view.fit import Obstacle, list_obstacles
 from ..replication import eligibility
 from . import bridges
 from .picture import Picture
-from .space import check_space
+from .space import check_space, describe_space
 
 # HA follows its rules itself, and guest_vlans.py warns of VLANs even if nothing changes
 _NOT_ON_OWN_NODE = ("HA rule", "VLAN")
 # What an earlier task may still provide
 LACKS = ("storage", "volume", "bridge", "mapping", "snippet")
+# The steps that can give a node what is behind a storage
+_LOCAL_ACTIVATION = awaited.phases("storage.disks", "storage.datasets")
+_SHARED_ACTIVATION = awaited.phases("network", "ceph", "storage.logins", "storage.luns")
 ADD_OR_MOVE = "Add it there, or choose another node"
 
 
@@ -50,11 +53,6 @@ def _check_guest(view: ClusterView, picture: Picture) -> Iterator[Finding]:
     replicas = eligibility.list_growing_replicas(view, picture)
     for obstacle in check_space(view, picture.guest, replicas):
         yield describe_space(replace(obstacle, text=f"for its replica, {obstacle.text}"))
-
-
-def describe_space(obstacle: Obstacle) -> Finding:
-    """In check mode, the rest of the run is still shown."""
-    return replace(obstacle.as_finding(), pending=True)
 
 
 def _check_own_node(view: ClusterView, picture: Picture) -> Iterator[Finding]:
@@ -134,4 +132,7 @@ def with_providers(view: ClusterView, finding: Finding, obstacle: Obstacle) -> F
     """The picture has what the inventory does to bridges, mappings, snippets and the items of the module C(storage)."""
     if obstacle.kind == "storage" and obstacle.name not in view.planned.storages:
         finding = replace(finding, absent=f"storage {obstacle.name}")
-    return replace(finding, awaits=awaited.HOOKS)
+    awaits = awaited.HOOKS
+    if obstacle.hint == INACTIVE_HINT:
+        awaits += _LOCAL_ACTIVATION if view.get_settled_storage(obstacle.name).is_local else _SHARED_ACTIVATION
+    return replace(finding, awaits=awaits)

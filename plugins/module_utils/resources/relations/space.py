@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from ...core import awaited
+from ...core.findings import Finding
 from ...core.parsers import MIB
 from ...guests.devices import find_storage
 from ...guests.guest import Guest
@@ -17,6 +19,8 @@ from ...guests.volume_id import VolumeId, name_of
 from ...view.cluster import ClusterView
 from ...view.fit import CHECKS, Obstacle, list_obstacles, take_space
 from .picture import Allocation
+
+_MORE_ROOM = (*awaited.phases("storage.disks", "ceph.osds"), "dataset: quota")
 
 
 def check_space(
@@ -41,6 +45,11 @@ def check_space(
             take_space(view, needs, node)
 
 
+def describe_space(obstacle: Obstacle) -> Finding:
+    """In check mode, the rest of the run is still shown."""
+    return replace(obstacle.as_finding(), pending=True, awaits=_MORE_ROOM)
+
+
 def _measure(view: ClusterView, guest: Guest, allocation: Allocation) -> tuple[int, int]:
     """Return the least and the most bytes. Even an empty volume on thin storage needs some."""
     abilities = view.get_settled_storage(allocation.storage).abilities
@@ -49,13 +58,17 @@ def _measure(view: ClusterView, guest: Guest, allocation: Allocation) -> tuple[i
         return size, size
     if allocation.is_growth:
         return 0, size
-    data = _read_used_bytes(view, *allocation.original) if allocation.original else 0
+    data = 0
+    if allocation.original and abilities and not abilities.may_compress:
+        data = _read_used_bytes(view, *allocation.original)
     return min(max(data, MIB), size), size
 
 
 def _read_used_bytes(view: ClusterView, node: str, volume: str) -> int:
+    """A copy leaves out the zeros of a preallocated file."""
     parsed = VolumeId.parse(volume)
-    if not (parsed and view.is_online(node)):
+    is_preallocated = view.get_storage(find_storage(volume)).settings.get("preallocation") in ("falloc", "full")
+    if is_preallocated or not (parsed and view.is_online(node)):
         return 0
     for stored in view.find_volumes(node, find_storage(volume), vmid=parsed.owner):
         if name_of(stored.id) == name_of(volume):

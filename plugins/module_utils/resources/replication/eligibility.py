@@ -14,7 +14,7 @@ from ...core.findings import Finding
 from ...guests import storage_types
 from ...view.cluster import ClusterView
 from ..relations.picture import Allocation, Picture, PlannedJob
-from ..relations.space import check_space
+from ..relations.space import check_space, describe_space
 
 _HINT = "Only volumes on ZFS can be replicated"
 
@@ -78,5 +78,4 @@ def _check_target(view: ClusterView, picture: Picture, target: str) -> Iterator[
         yield Finding("target", problem, hint, pending=True, awaits=awaited.phases("storage"))
     if copied and not view.find_replica_volumes(target, picture.guest.vmid):
         for obstacle in check_space(view, picture.guest, picture.copy_to(target, copied)):
-            finding = replace(obstacle, hint="Free some space, or choose another target").as_finding("target")
-            yield replace(finding, pending=True)
+            yield replace(describe_space(obstacle), path="target", hint="Free some space, or choose another target")

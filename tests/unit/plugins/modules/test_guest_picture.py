@@ -234,6 +234,42 @@ def test_replica_of_a_new_volume_needs_room(rack):
     assert_refused(rack, "for its replica, it needs 2", step)
 
 
+def list_awaited(rack, step):
+    return [name for line in plan(rack, step) if line["action"] == "pending" for name in line["new"].get("awaits", ())]
+
+
+@pytest.mark.parametrize("step", [{"vm": [vm(102, "tank", size="4G")]}, {"replication_job": [JOB]}, ha("pin", "pve2")])
+def test_lack_of_space_awaits_a_larger_pool(rack, step):
+    rack.add_vm(101, "web", "tank:2")
+    for node in rack.nodes:
+        reserve(rack, node, GIB)
+    assert "phase storage.disks" in list_awaited(rack, step)
+
+
+@pytest.mark.parametrize(("storage", "solution"), [("tank", "phase storage.disks"), ("nas", "phase network")])
+def test_inactive_storage_awaits_what_is_behind_it(rack, storage, solution):
+    rack.add_vm(101, "web", storage, start=False)
+
+    def deactivate(rows):
+        return [row | {"status": "unknown", "active": 0} if row.get("storage") == storage else row for row in rows]
+
+    rack.edits["/cluster/resources"] = rack.edits["/nodes/pve3/storage"] = deactivate
+    names = list_awaited(rack, {"vm": [{"vmid": 101, "running": True}]})
+    assert {"phase storage.disks", "phase network"}.intersection(names) == {solution}
+
+
+@pytest.mark.parametrize(
+    ("target", "source", "fits"), [("local", "", False), ("tank", "", True), ("local", "\tpreallocation full\n", True)]
+)
+def test_copy_that_is_compressed_or_loses_zeros_may_fit(rack, target, source, fits):
+    rack.add_vm(101, "web", "nas:2")
+    rack.set_storages(nas=source)
+    rack.edits["/nodes/pve3/storage"] = lambda rows: [row | {"avail": GIB, "total": 100 * GIB} for row in rows]
+    rack.edits["/nodes/pve3/storage/nas/content"] = lambda rows: [row | {"used": 2 * GIB} for row in rows]
+    lines = plan(rack, {"vm": [{"vmid": 101, "disks": {"scsi0": {"storage": target}}, "move_volumes": True}]})
+    assert all(line["kind"] == "change" for line in lines) == fits
+
+
 def test_thin_volume_may_be_larger_than_the_free_space(rack):
     situations.leave_space(rack, "pve3", GIB)
     assert_works(rack, {"vm": [vm(storage="tank", size="4G")]})
