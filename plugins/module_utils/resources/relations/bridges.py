@@ -13,7 +13,9 @@ from functools import lru_cache
 
 from ...cluster.member_commands import run_on_member
 from ...core.errors import ProxmoxError
+from ...guests.values import get_table
 from ...node.commands import IP_ADDRESS
+from ...view.answers import Row
 from ...view.cluster import ClusterView
 
 _INCLUDED = "/etc/network/interfaces.d"
@@ -29,7 +31,7 @@ def has_unlisted(view: ClusterView, node: str, bridge: str) -> bool | None:
         return False
     links = _read_links(view, node)
     if bridge in links:
-        return True
+        return links[bridge]
     if links and node != view.api.client.node:
         return False
     if bridge in _list_included(view):
@@ -51,12 +53,19 @@ def list_known(view: ClusterView) -> set[str] | None:
 
 
 @lru_cache(maxsize=_MOST_NODES)
-def _read_links(view: ClusterView, node: str) -> set[str]:
+def _read_links(view: ClusterView, node: str) -> dict[str, bool]:
+    """Return for each interface whether guests may be able to connect to it."""
     if view.machine.has_proxmox:
         with contextlib.suppress(ProxmoxError, ValueError):
             output = run_on_member(view.machine, node, view.addresses.get(node), IP_ADDRESS)
-            return {link["ifname"] for link in json.loads(output) if link}
-    return set()
+            return {link["ifname"]: _may_be_bridge(link) for link in json.loads(output) if link}
+    return {}
+
+
+def _may_be_bridge(link: Row) -> bool:
+    """A NIC has no kind, but a bus."""
+    kind = get_table(link, "linkinfo").get("info_kind")
+    return kind in ("bridge", "openvswitch") if kind else "parentbus" not in link
 
 
 def _list_included(view: ClusterView) -> set[str]:

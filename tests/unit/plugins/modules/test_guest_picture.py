@@ -179,11 +179,21 @@ def test_bridge_of_an_included_file_exists(rack):
     assert_works(rack, {"vm": [vm(bridge="vmbr9")]})
 
 
-def test_bridge_that_only_the_kernel_of_its_node_knows_exists(rack, monkeypatch):
+@pytest.mark.parametrize(
+    ("link", "exists"),
+    [
+        ({"linkinfo": {"info_kind": "bridge"}}, True),
+        ({"linkinfo": {"info_kind": "openvswitch"}}, True),
+        ({"linkinfo": {"info_kind": "bond"}}, False),
+        ({"linkinfo": {"info_slave_kind": "bridge"}, "parentbus": "pci"}, False),
+    ],
+)
+def test_bridge_that_only_the_kernel_of_its_node_knows_exists(rack, monkeypatch, link, exists):
     rack.put("pve1", "usr/bin/pveversion")
     monkeypatch.setattr(type(rack.machine), "has_proxmox", True)
-    monkeypatch.setattr(rack.machine.cli, "run", lambda *_, **__: Output([], 0, json.dumps([{"ifname": "vmbr9"}])))
-    assert [line["kind"] for line in plan(rack, {"vm": [vm(bridge="vmbr9")]})] == ["change"]
+    links = json.dumps([{"ifname": "vmbr9", **link}])
+    monkeypatch.setattr(rack.machine.cli, "run", lambda *_, **__: Output([], 0, links))
+    assert all(line["kind"] == "change" for line in plan(rack, {"vm": [vm(bridge="vmbr9")]})) == exists
 
 
 def test_bridge_that_the_same_run_creates(rack):
