@@ -33,6 +33,7 @@ from .checks import (
     containers,
     hardware,
     imports,
+    locks,
     lost_guests,
     moves,
     new_guests,
@@ -43,6 +44,7 @@ from .checks import (
     storage_names,
     stray_volumes,
     unused_options,
+    values,
     volumes,
 )
 from .options.cloud_init import PASSWORD
@@ -125,12 +127,13 @@ class Review:
         """C(settled): the items by VMID, with the VMIDs of their sources."""
         for change in changes:
             self._store(change)
+            yield from values.check_values(self._definition, change)
         if not self._api.installed:
             yield from _run_checks([storage_names.check_storages_on_debian], self.plans.values(), self._view)
             return
         yield from self._definition.problems(self._api, changes)
         yield from _run_checks([storage_names.check_storage_names], self.plans.values(), self._view)
-        checks = [settings.check_name, settings.check_lock, settings.check_ha_state]
+        checks = [settings.check_name, locks.check_lock, settings.check_ha_state]
         yield from _run_checks(checks, self.plans.values(), self._view)
         for plan in self._list_staying():
             yield from self._review_settings(plan)
@@ -216,6 +219,7 @@ class Review:
                 if not all(finding.warning for finding in findings):
                     self._impossible.add(plan.vmid)
                 yield from findings
+                yield from locks.check_source_lock(plan, view)
         yield from self._review_predictions()
         new = self._list_new()
         yield from _run_checks([new_guests.check_vmid_range], new, view)

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....core.findings import Finding, missing
-from ....guests.guest import BACKUP_LOCK, Guest
 from ....guests.options import GuestOptions
 from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
@@ -26,30 +25,6 @@ def check_name(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
     if plan.to_set.name and not plan.wanted.rename:
         problem = f"already used by the {noun} {name} on {plan.existing.node}"
         yield plan.refuse("vmid", problem, f"To rename that {noun}, set rename: true")
-
-
-def find_stale_lock(guest: Guest, view: ClusterView) -> Iterator[Finding]:
-    """For a guest with the lock of a backup. The run waits for a running one, but would fail after a killed one."""
-    if (
-        not view.list_working_tasks(guest.node, typefilter="vzdump")
-        and view.fresh().read_config(guest).lock == BACKUP_LOCK
-    ):
-        problem = f"the {guest.kind.noun} is locked ({BACKUP_LOCK}), but no backup is running"
-        yield Finding("", problem, f"Remove the lock with '{guest.kind.tool} unlock {guest.vmid}'", pending=True)
-
-
-def check_lock(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
-    """This only warns, because its task may end in time. A start resumes a hibernated VM."""
-    if plan.existing is None or not plan.existing.lock:
-        return
-    if plan.existing.lock == BACKUP_LOCK:
-        yield from (finding.inside(plan.where) for finding in find_stale_lock(plan.guest, view))
-        return
-    only_switches = plan.is_removal or plan.changed == {"running"}
-    if plan.existing.lock == "suspended" and only_switches:
-        return
-    problem = f"the {plan.kind.noun} is locked ({plan.existing.lock}), so Proxmox refuses this change"
-    yield plan.warn("", problem, plan.guest.advise_on_lock())
 
 
 def check_ha_state(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:

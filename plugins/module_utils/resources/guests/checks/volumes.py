@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ....core.findings import Finding, listed
 from ....guests import storage_types
 from ....guests.devices import Disk
-from ....guests.guest import CONTAINER
+from ....guests.guest import CONTAINER, VM
 from ....guests.volume_id import VolumeId
 from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
@@ -43,6 +43,9 @@ def is_unlimited(disk: Disk) -> bool:
 
 
 def _check_new_volume(plan: GuestPlan, view: ClusterView, disk: Disk) -> Iterator[Finding]:
+    if disk.source and not disk.is_path:
+        hint = "Use source for a device of the node, storage for a new volume, or import_from for a copy"
+        yield Finding("source", "existing volumes cannot be attached", hint if plan.kind is VM else "")
     if plan.kind is CONTAINER and is_unlimited(disk) and view.get_settled_storage(disk.storage).needs_size:
         yield Finding("size", f"{view.get_storage(disk.storage).title} has no volumes without a size limit")
     # an import falls back to the format of the storage

@@ -16,7 +16,7 @@ from ....view import volume_users
 from ....view.cluster import ClusterView
 from ...new_vmids import NewVmids
 from ...replication.copies import Replica
-from ..checks.settings import find_stale_lock
+from ..checks.locks import find_stale_lock
 from ..options.consent import explain_stale_consent
 from ..options.rebuild_time import OPTION
 from ..reading.settings import GuestState
@@ -40,7 +40,8 @@ def check_old_guest(rebuild: Rebuild, old: Present, allowed: Collection[str], vi
         hint = "First run with protection: false and without rebuild"
         yield item.finding(OPTION, f"the {guest.kind.noun} is protected", hint)
     if lock == BACKUP_LOCK:
-        yield from (item.finding(OPTION, one.problem, one.hint) for one in find_stale_lock(guest, view))
+        for stale in find_stale_lock(guest, lock, view, f"the {guest.kind.noun}"):
+            yield item.finding(OPTION, stale.problem, stale.hint)
     elif lock not in ("", "suspended"):
         yield item.finding(OPTION, f"the {guest.kind.noun} is locked ({lock})", guest.advise_on_lock())
 

@@ -22,6 +22,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
     hardware,
     imports,
     items,
+    locks,
     moves,
     new_guests,
     passwords,
@@ -241,13 +242,6 @@ CASES = [
         update({"name": "a"}, {"name": "b", "rename": True}),
     ),
     (
-        settings.check_lock,
-        [],
-        update({}, {"cores": 2}, lock="suspended"),
-        "qm unlock 100",
-        update({}, {"running": True}, lock="suspended"),
-    ),
-    (
         settings.check_firmware,
         [],
         new(bios="ovmf"),
@@ -295,6 +289,49 @@ def test_check(check, more, faulty, words, sound):
     assert list(check(sound, VIEW, *more)) == []
 
 
+def locked(lock, tasks=(), elsewhere=()):
+    resources = [{**row, "lock": lock} if "vmid" in row else row for row in ANSWERS["resources"]]
+    answers = {f"{guest.path}/config": {"lock": lock} for guest in (WEB, BASE)}
+    answers |= {"resources": resources, "/nodes/pve1/tasks": list(tasks), "/cluster/tasks": list(elsewhere)}
+    return view_of(ANSWERS | answers)
+
+
+@pytest.mark.parametrize("lock", ["backup", "clone", "create", "migrate", "rollback", "snapshot", "snapshot-delete"])
+def test_lock_without_a_task_is_refused(lock):
+    view = locked(lock, [{"type": "qmstart", "id": "7", "node": "pve1"}] * (lock != "backup"))
+    (refusal,) = locks.check_lock(update({}, {"cores": 2}, lock=lock), view)
+    assert (refusal.warning, refusal.hint) == (False, "Remove the lock with 'qm unlock 100'")
+    (refusal,) = locks.check_source_lock(clone({}), view)
+    assert (refusal.warning, refusal.path, refusal.hint) == (False, "clone", "Remove the lock with 'qm unlock 900'")
+
+
+@pytest.mark.parametrize(
+    ("lock", "tasks", "elsewhere"),
+    [
+        ("snapshot", [{"type": "qmsnapshot", "id": "100", "node": "pve1"}], []),
+        ("clone", [], [{"type": "qmclone", "id": "900", "node": "pve2"}]),
+        ("migrate", [], [{"type": "qmigrate", "id": "100", "node": "pve2"}]),
+    ],
+)
+def test_lock_of_a_running_task_only_warns(lock, tasks, elsewhere):
+    (finding,) = locks.check_lock(update({}, {"cores": 2}, lock=lock), locked(lock, tasks, elsewhere))
+    assert finding.warning
+
+
+def test_changes_that_pass_a_lock():
+    view = locked("suspended")
+    assert list(locks.check_lock(update({}, {"running": True}, lock="suspended"), view)) == []
+    assert list(locks.check_lock(update({}, {"pool": "prod"}, lock="snapshot"), locked("snapshot"))) == []
+    (refusal,) = locks.check_lock(update({}, {"running": True, "cores": 2}, lock="suspended"), view)
+    assert (refusal.warning, refusal.hint) == (False, "Resume it with 'qm start 100'")
+
+
+def test_source_of_a_disk_is_no_volume():
+    (refusal,) = volumes.check_volumes(update({}, {"disks": {"scsi5": {"source": "nas:102/vm-102-disk-0.raw"}}}), VIEW)
+    assert str(refusal).startswith("disks.scsi5.source: existing volumes cannot be attached")
+    assert list(volumes.check_volumes(update({}, {"disks": {"scsi5": {"source": "/dev/sdb"}}}), VIEW)) == []
+
+
 def test_route_needs_the_storages_of_the_source_on_the_target():
     assert [finding.problem for finding in clones.check_route(route(ON_TANK))] == [
         "storage tank of its source is not available on pve2"
@@ -314,6 +351,8 @@ def test_every_check_has_a_case():
     tested = {case[0].__name__ for case in CASES} | {"check_route", "check_item", "check_ha_state"}
     # these ask other modules of the same call: test_unfit_sources.py and test_firewall_effect.py
     tested |= {"check_images", "check_firewall"}
+    # test_guest_values.py, and the tests of locks above
+    tested |= {"check_values", "check_lock", "check_source_lock"}
     # this one asks the backup storages: test_lost_guests.py
     tested.add("check_lost_guests")
     # these ask the node: test_pci_devices.py and test_release_9_3.py. The balloon is in test_aging_settings.py
