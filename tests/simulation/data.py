@@ -54,6 +54,7 @@ class Backup:
     name: str
     time: int
     stamps: dict
+    kind: str
 
 
 class Data:
@@ -88,7 +89,8 @@ class Data:
                 vmid, moment = re.search(r"-(\d+)-([\d_-]+)", file.name).groups()
                 name = re.search(r"(?m)^(?:host)?name: (.*)", head["config"])
                 made = calendar.timegm(time.strptime(moment, "%Y_%m_%d-%H_%M_%S"))
-                found[file.name] = Backup(vmid, name[1] if name else "", made, head.get("stamps", {}))
+                kind = file.name.split("-")[1]
+                found[file.name] = Backup(vmid, name[1] if name else "", made, head.get("stamps", {}), kind)
         return found
 
     def write(self, guests):

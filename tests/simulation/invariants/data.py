@@ -42,7 +42,13 @@ def advice_spares_what_a_recovery_keeps(story, run):
         is_kept = volume.place in story.list_recovered() and volume.stamp and "-kept-" not in volume.volid
         if not is_kept or volume.stamp in in_use | data.given_up or not run.before.list_jobs(volume.vmid):
             continue
-        if re.search(rf"pvesm free {volume.volid}|remove the replication job {volume.vmid}-", text):
+        jobs = [job for job in run.before.list_jobs(volume.vmid) if f"remove the replication job {job}" in text]
+        # a command frees the copy of the node that it names, and a removed job that on its target
+        places = {run.before.objects["replication", job]["target"] for job in jobs}
+        places |= {
+            node or volume.place for node in re.findall(rf"pvesm free {volume.volid}[^']*'?(?: on (\w+))?", text)
+        }
+        if volume.place in places:
             yield f"advises to destroy what a recovery keeps: {volume.volid} on {volume.place}"
 
 

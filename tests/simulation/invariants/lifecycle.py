@@ -13,12 +13,15 @@ def _list_created(run):
 
 @invariant
 def lost_guests_are_not_replaced(_story, run):
-    """docs/backup.md: site.yml "refuses to create a guest that has backups with its VMID and name".
+    """docs/backup.md: site.yml "refuses to create a guest that has backups with its VMID and name, because the
+    backups of the empty guest would push them out of the retention". VMs and containers each have their own retention.
 
     roles/pve_guest/README.md: it "refuses to create a guest if volumes with its VMID already exist".
     """
     for guest in _list_created(run):
-        has_backup = any(backup.name == guest.name for backup in run.before.list_backups(guest.vmid))
+        has_backup = any(
+            (one.kind, one.name) == (guest.kind, guest.name) for one in run.before.list_backups(guest.vmid)
+        )
         can_read = not any(kind.startswith(("storage", "call")) for kind in run.outcome.struck) and run.has_steady_nodes
         if has_backup and can_read and not is_named(run, guest.vmid, run.variables.get("pve_guest_rebuild", ())):
             yield f"creates an empty guest that has a backup: {guest.vmid}"

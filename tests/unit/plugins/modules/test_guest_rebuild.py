@@ -453,11 +453,21 @@ def test_volume_with_the_name_of_another_vendor_is_named(site):
 
 
 @pytest.mark.parametrize(("way", "key"), [("image", "ostype"), ("clone", "scsihw"), ("container", "arch")])
+def test_mistyped_value_is_refused_without_a_trial(site, way, key):
+    site.in_service(WAYS[way])
+    before = site.kept(), site.config(310)
+    assert f"[310].{key}: expected one of " in site.attempt(asked(WAYS[way], **{key: "typo"}))["msg"]
+    assert (site.kept(), site.config(310), site.calls()) == (*before, [])
+
+
+@pytest.mark.parametrize(
+    ("way", "key"), [("image", "vmstatestorage"), ("clone", "vmstatestorage"), ("container", "searchdomain")]
+)
 def test_value_that_proxmox_rejects_leaves_the_old_guest(site, way, key):
     site.in_service(WAYS[way])
     before = site.kept(), site.config(310)
-    result = site.attempt(asked(WAYS[way], **{key: "typo"}))
-    assert f"[310].{key}: Proxmox rejects it: value 'typo'" in result["msg"]
+    result = site.attempt(asked(WAYS[way], **{key: "ty?po"}))
+    assert f"[310].{key}: Proxmox rejects it: invalid format" in result["msg"]
     assert (site.kept(), site.config(310), site.calls()) == (*before, [f"PUT {site.path(310)}/config"])
 
 

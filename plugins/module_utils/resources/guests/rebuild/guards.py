@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
+from ....control.volumes import advise_freeing
 from ....core.changes import Present, Wanted
 from ....core.findings import Finding, listed
 from ....guests.guest import BACKUP_LOCK
@@ -71,7 +72,11 @@ def check_dependents(
             yield item.finding(OPTION, replica.hold.problem, replica.hold.hint)
         elif replica.kept and replica.volumes:
             problem = f"its replica on {replica.job.target} cannot be deleted, because {replica.kept}"
-            yield item.finding(OPTION, problem, f"Repair or remove the replication job {replica.job.id} first")
+            hint = f"Repair or remove the replication job {replica.job.id} first"
+            if replica.unique:
+                # the removal of the job would delete it, too
+                hint = advise_freeing(view, replica.job.target, replica.volumes, "If its data is no longer needed,")
+            yield item.finding(OPTION, problem, hint)
     if NewVmids.read(view).unique:
         problem = "the datacenter option next-id does not allow a VMID that was used before"
         yield item.finding(OPTION, problem, "Turn enforce off first")

@@ -21,6 +21,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
 )
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild.attachments import Ties
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild.journal import Entry, Rebuild
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.replication.copies import Replica
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view.replication import Job
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_view import view_of
 
 GIB = 2**30
@@ -67,6 +69,12 @@ def test_linked_clones_have_to_be_rebuilt_too():
     template = replace(rebuild(), clones=["101"])
     assert "has linked clones: 101" in said(guards.check_dependents(template, VIEW, [], []))
     assert said(guards.check_dependents(template, VIEW, ["101"], [])) == ""
+
+
+def test_advice_names_the_loss_of_a_replica_that_may_be_the_last_copy():
+    replica = Replica(Job.of({"id": "100-0", "target": "pve2"}), [VOLUME], "it may be the last copy", unique=True)
+    (refusal,) = guards.check_dependents(rebuild(), VIEW, [], [replica])
+    assert refusal.hint == f"If its data is no longer needed, run 'pvesm free {VOLUME}' on pve2"
 
 
 def test_users_of_its_volumes():
