@@ -109,7 +109,7 @@ def _row(one: Line) -> Iterator[str]:
 
 def _wrapped(text: str, indent: str) -> list[str]:
     """Values come from hosts, which must not control the terminal."""
-    printable = re.sub(r"[\x00-\x1f\x7f-\x9f]", " ", text)
+    printable = "".join(character if character.isprintable() else " " for character in text)
     return textwrap.wrap(
         printable, WIDTH, initial_indent=indent, subsequent_indent=" " * (len(indent) + 2), break_on_hyphens=False
     )

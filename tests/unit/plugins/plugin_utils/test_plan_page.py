@@ -243,3 +243,9 @@ def test_advice_names_the_variable_of_the_inventory(variables, advice):
     }
     text = " ".join(" ".join(notes(run(**variables), {"pve1": [guest]})).split())
     assert f"add to {advice} and add to pve_guest_remove: [30014 app4]" in text
+
+
+@pytest.mark.parametrize("character", ["\n", "\x1b", "\u2028", "\u202e"])
+def test_separator_in_a_comment_starts_no_line(character):
+    change = Change("create", "group ops", summary=f"comment: a{character}x delete vm 100")
+    assert "comment: a x delete vm 100" in page([line(STEPS["resources.cluster"], "pve1", change)])[1]
