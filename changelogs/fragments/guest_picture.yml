@@ -7,6 +7,7 @@ breaking_changes:
     ha_resource, ha_group, ha_rule - a change by which HA would start or migrate a guest is refused if that is certain to fail, or
     if guest_migrate would refuse it. Remove the obstacle that the message names, or request the state stopped until then.
 minor_changes:
+  - With the option restart, the plan only marks an interruption if a setting may need the restart.
   - The plan shows the migrations that a rule or group of HA causes, and an approval covers no others.
   - vm, container - the options planned_nodes and require_planned_nodes keep new guests on the nodes that a plan has shown.
   - node_info - returns the names of the machine's interfaces.

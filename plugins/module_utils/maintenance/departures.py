@@ -171,15 +171,23 @@ def _merge_by_guest(findings: Sequence[Finding]) -> list[Finding]:
     """Return one refusal for each guest, with all its reasons. The rule V(interrupt) also allows a container's restart."""
     groups: dict[object, list[Finding]] = {}
     for number, finding in enumerate(findings):
-        groups.setdefault(number if finding.warning else finding.path.partition(".")[0], []).append(finding)
-    merged = []
-    for group in groups.values():
-        by_hint: dict[str, list[str]] = {}
-        for one in group:
-            by_hint.setdefault(_ALLOW if one.hint == ALLOW_RESTART else one.hint, []).append(one.problem)
-        *sentences, hint = (text for hint, problems in by_hint.items() for text in (", and ".join(problems), hint))
-        merged.append(replace(group[0], problem=". ".join(filter(None, sentences)), hint=hint))
-    return merged
+        guest = finding.path.partition(".")[0]
+        # each warning stays by itself
+        groups.setdefault(number if finding.warning else guest, []).append(finding)
+    return list(map(_merge, groups.values()))
+
+
+def _merge(findings: Sequence[Finding]) -> Finding:
+    """Each hint follows the problems that it solves."""
+    problems_by_hint: dict[str, list[str]] = {}
+    for finding in findings:
+        hint = _ALLOW if finding.hint == ALLOW_RESTART else finding.hint
+        problems_by_hint.setdefault(hint, []).append(finding.problem)
+    sentences = []
+    for hint, problems in problems_by_hint.items():
+        sentences += [", and ".join(problems), hint]
+    last_hint = sentences.pop()
+    return replace(findings[0], problem=". ".join(filter(None, sentences)), hint=last_hint)
 
 
 def _harms(migration: Migration) -> bool:

@@ -134,9 +134,12 @@ class Description:
         device = self.devices.get(item["name"])
         if device and item.get("mtu") not in (None, device.mtu):
             return True
-        ports = [port for field in terms.PORT_FIELDS for port in item.get(field) or ()]
-        in_use = {lower for old in self.plan.before.values() for lower in _list_lower(old)}
-        return any(port in in_use or (port in self.devices and self.devices[port].addresses) for port in ports)
+        return any(map(self._is_in_use, _list_ports(item)))
+
+    def _is_in_use(self, port: str) -> bool:
+        if port in self.devices and self.devices[port].addresses:
+            return True
+        return any(port in _list_lower(old) for old in self.plan.before.values())
 
     def _find_holder(self, address: str) -> str | None:
         """Return the interface that has this address now."""
@@ -220,9 +223,15 @@ def _join_free_text(item: Item | None) -> str:
     return "\n".join([*lines, *unknown_lines(item)])
 
 
+def _list_ports(item: Item) -> list[str]:
+    ports: list[str] = []
+    for field in terms.PORT_FIELDS:
+        ports += item.get(field) or ()
+    return ports
+
+
 def _list_lower(item: Item) -> list[str]:
-    ports = [port for field in terms.PORT_FIELDS for port in item.get(field) or ()]
-    return ports or list(filter(None, [terms.parent_of(item)]))
+    return _list_ports(item) or list(filter(None, [terms.parent_of(item)]))
 
 
 def _find_configured(items: Mapping[str, Item], address: str) -> str | None:

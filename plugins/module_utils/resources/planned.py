@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from ..api.connection import Api
 from ..core.parsers import MIB
+from ..core.resource import Item, Resource
 from ..guests.options import parse_options
 from ..guests.storages import FreeSpace
 from ..view.answers import Planned, Row
@@ -47,16 +48,23 @@ def _share_space(api: Api) -> tuple[FreeSpace, FreeSpace] | None:
 
 
 def _list_planned_storages(api: Api) -> dict[str, Row]:
-    """Return them as the API would."""
     rows: dict[str, Row] = {name: {} for name in _list_expected(api, "storage")}
-    for resource, items in api.forecast.items.items() if api.forecast and rows else ():
-        for name in rows.keys() & items.keys() if resource.name == "storage" else ():
-            variant = resource.variants.get(items[name].get("type"))
-            row = dict(variant.implied) if variant else {}
-            for option, value in items[name].items():
-                row[option.replace("_", "-")] = ",".join(map(str, value)) if isinstance(value, list) else value
-            rows[name] = row
+    if not api.forecast:
+        return rows
+    for resource, items in api.forecast.items.items():
+        if resource.name == "storage":
+            for name in rows.keys() & items.keys():
+                rows[name] = _make_row(resource, items[name])
     return rows
+
+
+def _make_row(resource: type[Resource], storage: Item) -> Row:
+    """Return a storage as the API would."""
+    variant = resource.variants.get(storage.get("type"))
+    row = dict(variant.implied) if variant else {}
+    for option, value in storage.items():
+        row[option.replace("_", "-")] = ",".join(map(str, value)) if isinstance(value, list) else value
+    return row
 
 
 def _list_planned_memory(api: Api) -> dict[str, tuple[str, int]]:

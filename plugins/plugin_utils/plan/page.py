@@ -180,7 +180,7 @@ def _of_file(gone: Sequence[object], come: Sequence[object], *, is_new: bool, wh
         # all its lines would fill the page
         settings = [str(text) for text in come if text and not str(text).startswith("#")]
         return [f"new file: {'; '.join(_first(settings, _MOST_LINES))}"] if settings else []
-    texts = [f"{sign} {text}" for sign, side in (("-", gone), ("+", come)) for text in side if text]
+    texts = [f"- {text}" for text in gone if text] + [f"+ {text}" for text in come if text]
     return texts if whole else _first(texts, _MOST_LINES)
 
 

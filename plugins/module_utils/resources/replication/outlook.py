@@ -53,9 +53,17 @@ def _read_list(api: Api, vmid: str) -> tuple[dict[str, Wanted], bool]:
 def choose_new_target(api: Api, job: str, target: str) -> str:
     """Return where a new job leads. If its guest has moved to the target, that is the node on which the run declares it."""
     vmid, declared = guest_of(job), ""
-    for part in api.forecast.parts if getattr(api, "forecast", None) else ():
-        for resource, items in part.listings:
-            if isinstance(resource, Guest):
-                declared = next((str(item.values.get("node") or "") for item in items if item.key == vmid), declared)
+    for item in _list_declared_guests(api):
+        if item.key == vmid:
+            declared = str(item.values.get("node") or "")
     guest = ClusterView(api).guests.get(vmid) if declared else None
     return declared if guest and guest.node == target else target
+
+
+def _list_declared_guests(api: Api) -> Iterator[Wanted]:
+    if not getattr(api, "forecast", None):
+        return
+    for part in api.forecast.parts:
+        for resource, items in part.listings:
+            if isinstance(resource, Guest):
+                yield from items
