@@ -118,9 +118,14 @@ class Played(InProcess):
 
 def _log_in(node, arguments, check_mode):
     if arguments.get("wait_for") == "up" and not check_mode:
-        # somebody presses the power button
-        WIRING.world.bring_back(node.name)
-        WIRING.world.rounds(1)
+        # Somebody presses the power button. Ansible waits for all hosts at once, so in a cluster that is down, they
+        # boot within the minute that a new HA manager waits before it fences (PVE/HA/NodeStatus.pm).
+        world = WIRING.world
+        is_down = not any(map(world.has_quorum, world.online))
+        for name in world.named("off") if is_down else ():
+            world.bring_back(name)
+        world.bring_back(node.name)
+        world.rounds(1)
     if not node.answers:
         return {"up": False, "error": "No route to host"}
     return {"up": True, "hostname": node.name, "controller": False}
