@@ -110,6 +110,9 @@ class NodeView(Answers):
     def read_cpu_model(self, node: str) -> str:
         return get_text(get_table(self._read_row(f"/nodes/{node}/status"), "cpuinfo"), "model")
 
+    def list_cpu_types(self, node: str) -> list[str]:
+        return sorted(self._read_table(f"/nodes/{node}/capabilities/qemu/cpu", "name"))
+
     def read_interfaces(self, node: str) -> dict[str, Row]:
         """Return those of /etc/network/interfaces by name, which leaves out the VNets."""
         return self._read_table(f"/nodes/{node}/network", "iface")

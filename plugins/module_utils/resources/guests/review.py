@@ -72,7 +72,7 @@ GUEST_CHECKS: Mapping[GuestKind, Sequence[Check]] = {
 # For each creation and update. Each group sees all changes before the next one runs.
 CHANGE_CHECKS: Mapping[GuestKind, Sequence[Sequence[Check]]] = {
     VM: (
-        (cloud_init.check_instance_id,),
+        (cloud_init.check_instance_id, hardware.check_cpu_type),
         (imports.check_imported_vm,),
         (imports.check_imported_disks, passwords.check_password_hash, cloud_init.check_drive_bus),
     ),

@@ -8,10 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ....core.findings import Finding, dotted, listed
+from ....core import awaited
+from ....core.errors import ApiError, ConnectionLost
+from ....core.findings import Finding, dotted, listed, missing
 from ....guests.config import DEFAULT_MEMORY
 from ....guests.devices import Disk
 from ....guests.needs import Needs
+from ....guests.values import split_keys
 from ....view.cluster import ClusterView
 from ....view.fit import CHECKS, list_obstacles
 from ..planning.plan import GuestPlan
@@ -19,6 +22,7 @@ from .items import check_balloon
 
 # The pve-manager that came after qemu-server 9.1.18
 _HOST_TUNNEL = (9, 2, 4)
+_COMMON_CPU_TYPES = ("host", "max", "kvm64", "x86-64-v2-AES")
 
 
 def check_hardware(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
@@ -46,6 +50,24 @@ def _check_efi_disk(plan: GuestPlan, disk: Disk, old: Disk) -> Iterator[Finding]
         yield from plan.warn_of_unused("efidisk.pre_enrolled_keys", reason, hint)
     if disk.efi_type != old.efi_type:
         yield from plan.warn_of_unused("efidisk.efitype", reason, hint)
+
+
+def check_cpu_type(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
+    """The types depend on the node's QEMU (validate_vm_cpu_conf in PVE/QemuServer/CPUConfig.pm)."""
+    cpu_type, node = split_keys(plan.to_set.cpu, "cputype").get("cputype"), plan.guest.node
+    if not cpu_type or cpu_type in _COMMON_CPU_TYPES or not view.is_online(node):
+        return
+    is_custom = cpu_type.startswith("custom-")
+    # the node only lists the types of its own architecture, and the custom ones that the user may see
+    if plan.after.arch or (is_custom and not view.api.sees_all):
+        return
+    try:
+        known = view.list_cpu_types(node)
+    except (ApiError, ConnectionLost):
+        return
+    if known and cpu_type not in known:
+        problem = f"{node} has {missing('CPU type', cpu_type, known)}"
+        yield plan.refuse_for_now("cpu", problem, awaits=awaited.HOOKS) if is_custom else plan.refuse("cpu", problem)
 
 
 def check_devices(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:

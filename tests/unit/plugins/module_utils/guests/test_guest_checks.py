@@ -74,6 +74,7 @@ ANSWERS = {
     f"{BASE.path}/feature": {"hasFeature": 1},
     f"{BASE.path}/status/current": {"status": "stopped"},
     "/nodes/pve1/version": {"version": "9.3.1"},
+    "/nodes/pve1/capabilities/qemu/cpu": [{"name": "x86-64-v3"}, {"name": "EPYC"}],
     "/nodes/pve2/version": {"version": "9.2.11"},
     "/nodes/pve1/storage/esxi/import-metadata?volume=on.vmx": {"warnings": [{"type": "guest-is-running"}]},
     "/nodes/pve1/storage/esxi/import-metadata": {},
@@ -241,6 +242,7 @@ CASES = [
         "set rename",
         update({"name": "a"}, {"name": "b", "rename": True}),
     ),
+    (hardware.check_cpu_type, [], new(cpu="x86_64-v3"), "did you mean `x86-64-v3`", new(cpu="EPYC,flags=+aes")),
     (
         settings.check_firmware,
         [],
