@@ -47,11 +47,13 @@ class HaServices:
         if not targets:
             return
         pending = self._record.read().ha is not None
-        for node in sorted(ClusterView(self._api).addresses):
-            is_candidate = node != self._node and (node in targets or None in targets)
-            if is_candidate and (state := self._read(node, _LRM)):
+        others = sorted(ClusterView(self._api).addresses.keys() - {self._node})
+        states = {node: self._read(node, _LRM) for node in others if node in targets or None in targets}
+        has_choice = not all(states.values())
+        for node, state in states.items():
+            if state:
                 problem = f"{_LRM} {_DOWN[state]} on {node}, so HA cannot start the guests that it moves there"
-                yield Finding("", problem, _advise(_LRM), warning=node not in targets, pending=pending)
+                yield Finding("", problem, _advise(_LRM), warning=has_choice and node not in targets, pending=pending)
 
     def check_return(self) -> Iterator[Finding]:
         """After a boot, an LRM that is stopped may be about to start."""

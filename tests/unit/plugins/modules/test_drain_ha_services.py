@@ -7,9 +7,11 @@
 from __future__ import annotations
 
 import json
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import ha_services
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
     fixture_api,  # noqa: F401
@@ -54,6 +56,16 @@ def test_drain_is_refused(
     down.update(states)
     assert problem in run(api, guests=FREE, check=check, patience=0).get("msg", "")
     assert api.writes == []
+
+
+@pytest.mark.parametrize(("stopped", "is_refused"), [(["pve2"], False), (["pve2", "pve3"], True)])
+def test_unpredictable_target_needs_one_lrm(monkeypatch: Any, stopped: list[str], is_refused: bool) -> None:
+    view = SimpleNamespace(addresses=dict.fromkeys(["pve1", "pve2", "pve3"], ""))
+    monkeypatch.setattr(ha_services, "ClusterView", lambda _api: view)
+    states = {f"/nodes/{node}/services/pve-ha-lrm/state": {"active-state": "inactive"} for node in stopped}
+    record = SimpleNamespace(machine=SimpleNamespace(hostname="pve1"), read=lambda: SimpleNamespace(ha=None))
+    services = ha_services.HaServices(SimpleNamespace(client=states), record)
+    assert [not finding.warning for finding in services.check_targets([None])] == [is_refused] * len(stopped)
 
 
 def test_one_manager_is_enough(api: StandIn, down: dict[str, str]) -> None:
