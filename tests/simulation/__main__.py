@@ -35,6 +35,9 @@ def parse():
         "--lines", type=Path, metavar="FILE", help="write the lines that ran, by seed and file, as JSON"
     )
     parser.add_argument("--seeds", type=int, nargs="+", metavar="SEED", help="draw these stories, and no others")
+    parser.add_argument(
+        "--situations", nargs="+", metavar="TEXT", help="play each situation that has such a text, alone"
+    )
     parser.add_argument("--scratch", type=Path, help=argparse.SUPPRESS)
     return parser.parse_args()
 

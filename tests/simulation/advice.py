@@ -21,7 +21,7 @@ def correct_inventory(story):
     has_worked = checkout.variables == checkout.applied
     checkout.variables = copy.deepcopy(checkout.applied)
     if story.last_run and (has_worked or (is_repeated and not story.subject)):
-        text = " ".join(" ".join(_list_errors(story.last_run.outcome)).split())
+        text = " ".join(" ".join(list_errors(story.last_run.outcome)).split())
         if not (_mend_cluster(story, text) or _mend_inventory(story, text)) and has_worked:
             _delete_named_items(story)
     checkout.variables = copy.deepcopy(checkout.applied)
@@ -32,14 +32,14 @@ def _list_problems(outcome):
     return [line["change"] for line in outcome.plan if line["kind"] == "problem"]
 
 
-def _list_errors(outcome):
+def list_errors(outcome):
     printed = [line for line in outcome.readable.splitlines() if line.startswith("[ERROR]")]
     return [*(outcome.errors or _list_problems(outcome)), *printed]
 
 
 def _delete_named_items(story):
     variables = story.checkout.applied
-    words = split_words(_list_errors(story.last_run.outcome)) if story.last_run else set()
+    words = split_words(list_errors(story.last_run.outcome)) if story.last_run else set()
     words |= {word.removeprefix("app") for word in words}
     named = [
         key for _variable, key, _item in list_items(variables) if split_words(key[1]) - {"vm", "ct", "0", "1"} & words
@@ -55,7 +55,7 @@ def _delete_named_items(story):
         if variable in variables:
             variables[variable] = [one for one in variables[variable] if not split_words(one) & names]
     if deleted:
-        story.retreats.append((deleted, " ".join(_list_errors(story.last_run.outcome))))
+        story.retreats.append((deleted, " ".join(list_errors(story.last_run.outcome))))
 
 
 def list_doubtful_guests(text):
@@ -100,6 +100,10 @@ def _list_advised_edits(story, text):
             yield {"variable": "pve_datacenter_replication_jobs", "set": {"id": job, "target": other}}
     for job in re.findall(r"replication_job\[([\d-]+)\]: the job may delete", text):
         yield {"variable": "pve_datacenter_replication_jobs", "set": {"id": job, "disable": True}}
+    for job in story.checkout.variables.get("pve_backup_jobs", ()):
+        if kept := re.search(rf"\[{job['id']}\]\.prune_backups: [^[]*To keep them, add (\w+): (\d+)", text):
+            retention = {**job["prune_backups"], kept[1]: int(kept[2])}
+            yield {"variable": "pve_backup_jobs", "set": {"id": job["id"], "prune_backups": retention}}
     declared = [str(item["vmid"]) for item in story.checkout.variables.get("pve_guests", ())]
     for vmid, sentences in re.findall(r"\[(?:app)?(\d+)\]((?:(?!\w\[).)*)", text):
         settings = {
@@ -166,7 +170,7 @@ def _insist(story, playbook, limit=None, **extra):
             return []
         suggested = _suggest_variables(text)
         is_advised = _mend_cluster(story, text) or suggested or _mend_inventory(story, text)
-        is_advised = _settle_doubts(story, " ".join(" ".join(_list_errors(outcome)).split())) or is_advised
+        is_advised = _settle_doubts(story, " ".join(" ".join(list_errors(outcome)).split())) or is_advised
         is_invalid = "Errors in the inventory" in text and variables == story.checkout.variables
         if is_invalid or (playbook in ("site", "recover") and not is_advised):
             correct_inventory(story)

@@ -11,13 +11,16 @@ from .collection import ROOT
 
 _UTILS = ROOT / "plugins/module_utils"
 AREAS = {"guests": _UTILS / "resources/guests", "restores": _UTILS / "restores", "recovery": _UTILS / "node_loss"}
+# Of these, only the refusals are reported
+GUARDED = {name: _UTILS / name for name in ("resources", "maintenance", "power", "control", "view", "gate")}
+_UNPLAYED = re.compile("ceph|pbs|sdn")
 # Calls that change something by themselves: requests to the API, programs on a node, and changes of files
 _WRITING = re.compile(
     r"(.*\.)?_?(api|client)\.(post|post_within|put|delete)"
     r"|.*\.cli\.run|(.*\.)?(_?files|_?nodes|NodeFiles\(.*\))\.(write|swap|work|command|run_in_container)"
     r"|.*\.(unlink|mkdir|write_text|write_bytes)|.*\.path\(.*\)\.rename|os\.(rename|replace)"
 )
-_REFUSING = re.compile(r"Finding|.*\.(finding|refuse|refuse_\w+)")
+_REFUSING = re.compile(r"Finding|Obstacle|.*\.(finding|refuse|refuse_\w+)")
 
 
 @dataclass(frozen=True)
@@ -87,18 +90,27 @@ def _is_refusal(node):
         return node.exc is not None
     if not (isinstance(node, ast.Call) and _REFUSING.fullmatch(ast.unparse(node.func))):
         return False
-    return not any(ast.unparse(keyword) == "warning=True" for keyword in node.keywords)
+    return not any(ast.unparse(keyword) in ("warning=True", "is_certain=False") for keyword in node.keywords)
+
+
+def _list_files():
+    """Return the area of each file."""
+    areas = {}
+    for area, directory in (AREAS | GUARDED).items():
+        for file in directory.rglob("*.py"):
+            if area in AREAS or not _UNPLAYED.search(str(file.relative_to(_UTILS))):
+                areas.setdefault(file, area)
+    return areas
 
 
 def list_places():
     places = set()
-    for area, directory in AREAS.items():
-        for file in directory.rglob("*.py"):
-            lines = file.read_text().splitlines()
-            found = [("write", call) for call in _list_calls(_parse(file)) if _is_write(file, call)]
-            found += [("refusal", node) for node in ast.walk(_parse(file)) if _is_refusal(node)]
-            for kind, node in found:
-                places.add(Place(area, kind, str(file.relative_to(ROOT)), node.lineno, lines[node.lineno - 1].strip()))
+    for file, area in _list_files().items():
+        lines = file.read_text().splitlines()
+        found = [("write", call) for call in _list_calls(_parse(file)) if area in AREAS and _is_write(file, call)]
+        found += [("refusal", node) for node in ast.walk(_parse(file)) if _is_refusal(node)]
+        for kind, node in found:
+            places.add(Place(area, kind, str(file.relative_to(ROOT)), node.lineno, lines[node.lineno - 1].strip()))
     return sorted(places, key=lambda place: (place.file, place.line, place.kind))
 
 
@@ -134,9 +146,9 @@ class Coverage:
                 if place.kind == kind and not self.has_run(place):
                     print(f"  {place.file.removeprefix('plugins/module_utils/')}:{place.line}  {place.text[:100]}")
         print()
-        for kind in ("refusal", "write"):
+        for kind, areas in (("refusal", AREAS | GUARDED), ("write", AREAS)):
             own = [place for place in places if place.kind == kind]
-            parts = [f"{area} {self._count([one for one in own if one.area == area])}" for area in AREAS]
+            parts = [f"{area} {self._count([one for one in own if one.area == area])}" for area in areas]
             print(f"{kind}s that ran: {self._count(own)} ({', '.join(parts)})")
 
     def _count(self, places):

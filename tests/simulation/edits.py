@@ -82,6 +82,23 @@ class Author:
         nodes = {"nodes": self.some(self.story.world.members)} if how in ("pin", "prefer") else {}
         return [set_item("pve_ha_placement", name=f"{how}1", how=how, guests=self.some(sids), **nodes)]
 
+    def _pin(self, guest, nodes):
+        self.story.require(self.sid(guest) in self.names("pve_ha_guests"))
+        return [set_item("pve_ha_placement", name="pin1", how="pin", guests=[self.sid(guest)], nodes=nodes)]
+
+    def pin_here(self):
+        guest = self.guest()
+        return self._pin(guest, [self.story.guest(str(guest["vmid"])).node])
+
+    def pin_elsewhere(self):
+        guest = self.guest()
+        home = self.story.guest(str(guest["vmid"])).node
+        return self._pin(guest, [self.pick([name for name in self.story.world.members if name != home])])
+
+    def drop_pin(self):
+        self.story.require("pin1" in self.names("pve_ha_placement"))
+        return [set_item("pve_ha_placement", name="pin1", state="absent")]
+
     def add_replication(self, guest=None):
         suitable = [item for item in self.declared("pve_guests") if item.get("storage") == "tank"]
         guest = guest or (self.guest() if self.chance(0.3) else self.pick_item(suitable))
@@ -99,6 +116,16 @@ class Author:
                 "pve_backup_jobs", id=self.pick(["nightly", "weekly"]), storage="backup", schedule="21:00", vmid=guests
             )
         ]
+
+    def _retain(self, name, schedule, **retention):
+        job = {"id": name, "storage": "backup", "schedule": schedule, "vmid": [self.guest()["vmid"]]}
+        return [set_item("pve_backup_jobs", **job, prune_backups=retention)]
+
+    def keep_last(self):
+        return self._retain("frequent", "21:00", keep_last=2 + len(self.story.events))
+
+    def keep_monthly(self):
+        return self._retain("rare", "sat 03:00", keep_monthly=12)
 
     def add_pool(self):
         guests = list(map(int, self.some(self.names("pve_guests"))))
@@ -219,7 +246,13 @@ class Author:
 
     def remove_built_in(self):
         user = set_item("pve_access_users", userid="root@pam", state="absent")
-        return [self.pick([user, set_item("pve_access_roles", roleid="PVEAdmin", state="absent")])]
+        disabled = set_item("pve_access_users", userid="root@pam", enable=False)
+        return [self.pick([user, disabled, disabled, set_item("pve_access_roles", roleid="PVEAdmin", state="absent")])]
+
+    def lock_out(self):
+        """The firewall lets administrators in, but the controller is not among them."""
+        management = set_item("pve_firewall_ipsets", name="management", members=[{"cidr": "203.0.113.0/25"}])
+        return [management, {"variable": "pve_firewall_options", "value": {"enable": True}}]
 
     def delete_references(self, removed, name):
         referring = [one for one in list_items(self.variables) if one[2] is not removed and name in split_words(one[2])]

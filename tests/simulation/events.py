@@ -1,6 +1,7 @@
 """What can happen. An event is a line of a story: a function that draws its arguments, and one that plays them."""
 
 import copy
+import re
 import shutil
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -59,6 +60,10 @@ def draw_guest_and_node(story):
 
 
 def _draw_halfway(story, variant):
+    if variant == "failing":
+        return {"faults": [{"kind": "task fails", "counts": "writes", "at": 1}]}
+    if variant == "overtaken":
+        return {"faults": [{"kind": "guest is started", "counts": "writes", "at": 1}]}
     return {"faults": [faults.draw_halfway(story.random)]} if variant == "halfway" else {}
 
 
@@ -170,7 +175,8 @@ def _draw_drain(story, variant=None):
     nodes = [name for name in story.world.online if variant != "other" or name not in story.list_drained()]
     guest = story.state.guests.get(story.subject)
     node = guest.node if guest and guest.node in nodes else story.pick(nodes)
-    policy = {"interrupt": INTERRUPT, "halfway": INTERRUPT, "default": {}}.get(variant, _draw_policy(story))
+    policies = {"interrupt": INTERRUPT, "halfway": INTERRUPT, "overtaken": INTERRUPT, "default": {}}
+    policy = {**policies, "keep": {story.subject: "keep", **INTERRUPT}}.get(variant, _draw_policy(story))
     return {"node": node, "policy": policy, **_draw_halfway(story, variant)}
 
 
@@ -194,6 +200,17 @@ def _call_module(story, **extra):
     story.run("modules", limit=story.pick(story.world.online[:1]), **extra)
 
 
+def _draw_borrower(story):
+    """A linked clone, or a guest with a volume of another."""
+    borrowers = []
+    for guest in story.state.guests.values():
+        if any(not re.match(rf"\w+:(\d+/)?\w+-{guest.vmid}-", volid) for volid in guest.volumes.values()):
+            borrowers.append(guest)
+    guest = story.pick(borrowers)
+    node = story.pick([name for name in story.world.online if name != guest.node])
+    return {"vmid": guest.vmid, "node": node, "restart": True}
+
+
 def _draw_migration(story, variant=None):
     drawn = {**draw_guest_and_node(story), "restart": story.random.random() < 0.6}
     targets = {
@@ -202,7 +219,13 @@ def _draw_migration(story, variant=None):
         "offline": story.world.named("off"),
         "lacking": sorted(story.layout["lacks"].values()),
     }
-    if variant in targets:
+    if variant == "borrower":
+        drawn = _draw_borrower(story)
+    elif variant == "elsewhere":
+        drawn |= {"restart": True, "options": {"storage": story.pick([*story.all_storages, "local", "backup"])}}
+    elif variant in ("restart", "failing"):
+        drawn["restart"] = True
+    elif variant in targets:
         drawn |= {"node": story.pick(targets[variant]), "restart": True}
     elif story.random.random() < 0.15:
         drawn["options"] = {"storage": story.pick(story.storages)}
@@ -211,7 +234,8 @@ def _draw_migration(story, variant=None):
 
 @event("operator", "Move {vmid} to {node} with guest_migrate (restart: {restart}) {options}", 4, _draw_migration)
 def migrate(story, vmid, node, restart=True, options=None):
-    _call_module(story, migration={"guests": [vmid], "node": node, "restart": restart, **(options or {})})
+    guest = {"vmid": vmid, **options} if options else vmid
+    _call_module(story, migration={"guests": [guest], "node": node, "restart": restart})
 
 
 def _draw_consent(story, vmid, name, *, is_right):
@@ -236,7 +260,8 @@ def snapshot(story, item, consent):
 
 def _draw_rollback(story, variant=None):
     guest = story.guest(story.pick_guest([vmid for vmid, one in story.state.guests.items() if one.snapshots]))
-    consent = _draw_consent(story, guest.vmid, guest.name, is_right=variant is None and story.random.random() < 0.8)
+    is_right = variant == "confirmed" or (variant is None and story.random.random() < 0.8)
+    consent = _draw_consent(story, guest.vmid, guest.name, is_right=is_right)
     return {"vmid": guest.vmid, "name": story.pick(guest.snapshots), "consent": consent}
 
 
@@ -252,7 +277,9 @@ def _pick_saved_guest(story):
 def _draw_restore(story, variant=None):
     vmid, options = _pick_saved_guest(story), {}
     name = story.state.guests[vmid].name if vmid in story.state.guests else f"app{vmid}"
-    is_right = variant in ("confirmed", "halfway") or (variant is None and story.random.random() < 0.7)
+    is_right = variant in ("confirmed", "halfway", "misplaced", "early") or (
+        variant is None and story.random.random() < 0.7
+    )
     if variant == "drained":
         item = {"vmid": int(vmid), "new_vmid": 302, "node": story.pick(story.list_drained())}
         return {"vmid": vmid, "consent": [], "options": {"pve_restore_guests": [item]}}
@@ -263,7 +290,11 @@ def _draw_restore(story, variant=None):
             "consent": [],
             "options": {"pve_restore_guests": [{"vmid": int(vmid), "new_vmid": new_vmid}]},
         }
-    if story.random.random() < 0.2:
+    if variant == "early":
+        options["pve_restore_guests"] = [{"vmid": int(vmid), "before": "2001-01-01 00:00"}]
+    elif variant == "misplaced":
+        options["pve_restore_storages"] = dict.fromkeys([*story.all_storages, "local"], story.pick(["backup", "gone"]))
+    elif story.random.random() < 0.2:
         options["pve_restore_storages"] = {story.pick(story.storages): story.pick(story.all_storages)}
     consent = _draw_consent(story, vmid, name, is_right=is_right)
     return {"vmid": vmid, "consent": consent, "options": options, **_draw_halfway(story, variant)}
@@ -327,24 +358,36 @@ def _draw_removal(story, variant=None):
     )
     stranded = [vmid for vmid, guest in story.state.guests.items() if guest.node == node]
     options = {"pve_recover_exclude": [story.pick_guest(stranded)]} if variant == "selective" else {}
+    if variant == "other":
+        options["pve_recover_remove"] = story.pick(story.world.online)
     return {"node": node, "options": options}
 
 
 @event("operator", "Run recover.yml for {node}, which never returns {options}", 8, _draw_removal)
 def remove_node(story, node, options=None):
-    story.run("recover", pve_recover_node=node, pve_recover_confirm=node, pve_recover_remove=node, **options or {})
+    story.run(
+        "recover", pve_recover_node=node, pve_recover_confirm=node, **{"pve_recover_remove": node, **(options or {})}
+    )
 
 
 def _draw_shutdown(story, variant=None):
-    return {"confirm": story.pick(["", "other"])} if variant == "unconfirmed" else {}
+    if variant == "unaware":
+        return {"options": {"pve_power_offline": []}}
+    return {"confirm": story.pick(["", "other"])} if variant == "unconfirmed" else _draw_halfway(story, variant)
 
 
-@event("operator", "Run shutdown.yml for '{confirm}'", 1.3, _draw_shutdown, "start_up")
-def shut_down(story, confirm=NAME):
-    story.run("shutdown", pve_power_confirm=confirm, pve_power_offline=story.world.named("off"))
+@event("operator", "Run shutdown.yml for '{confirm}' {options}", 1.3, _draw_shutdown, "start_up")
+def shut_down(story, confirm=NAME, options=None):
+    story.run(
+        "shutdown", pve_power_confirm=confirm, **{"pve_power_offline": story.world.named("off"), **(options or {})}
+    )
 
 
-@event("operator", "Run startup.yml", 0.3)
+def _draw_startup(story):
+    return _draw_halfway(story, "failing" if story.random.random() < 0.3 else None)
+
+
+@event("operator", "Run startup.yml", 0.3, _draw_startup)
 def start_up(story):
     story.run("startup")
 

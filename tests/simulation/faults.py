@@ -5,7 +5,7 @@ from .clock import CLOCK
 # These wait for the next call, task or removal of a volume that they can strike
 _ARMED = ("call fails", "answer lost", "task fails", "task is killed", "volume is busy")
 KINDS = (
-    *("killed", *_ARMED),
+    *("killed", *_ARMED, "guest is started"),
     *("node dies", "node is cut off", "node returns", "storage away", "storage full"),
 )
 
@@ -21,7 +21,9 @@ class HostDied(BaseException):
 def draw(random, world, storages):
     counts = random.choice(["calls", "writes", "writes"])
     gone = world.named("off", "cut")
-    kinds = [kind for kind in KINDS if kind != "node returns"] + ["node returns"] * 14 * bool(gone)
+    kinds = [kind for kind in KINDS if kind not in ("node returns", "guest is started")] + ["node returns"] * 14 * bool(
+        gone
+    )
     # runs make far fewer tasks and writes than calls
     fault = {"kind": random.choice([*kinds, "task fails", "answer lost"]), "counts": counts}
     fault["at"] = 1 + int(random.random() ** 2 * (120 if counts == "calls" else 14))
@@ -53,7 +55,7 @@ class Faults:
         self.world, self.waiting = world, list(faults)
         self.counts = {"calls": 0, "writes": 0}
         self.armed, self.struck, self._outages = [], [], []
-        self.ending = None
+        self.ending = self._stopped = None
 
     def before(self, node, *, is_call, is_write):
         """Call this before each call of the API, and before each write to a file."""
@@ -70,7 +72,7 @@ class Faults:
     def _strike(self, fault, module_node):
         world, kind, node = self.world, fault["kind"], fault.get("node")
         states = [one.state for one in world.nodes.values()]
-        if kind in _ARMED:
+        if kind in (*_ARMED, "guest is started"):
             self.armed.append(kind)
         elif kind == "killed":
             self.ending = Killed
@@ -98,7 +100,12 @@ class Faults:
         self.struck.append(kind)
         return True
 
-    def after_task(self):
+    def after_task(self, task):
+        """Somebody starts a guest that the run has shut down, while the run is busy with the next one."""
+        if task.type.endswith(("shutdown", "migrate")) and self._stopped and self.take("guest is started"):
+            self.world.call("POST", f"{self._stopped}/status/start")
+        if task.type.endswith("shutdown"):
+            self._stopped = f"/nodes/{task.node}/{'qemu' if task.type.startswith('qm') else 'lxc'}/{task.id}"
         self._end_outages(lambda fault, _began: fault["lasts"] == "until a task ends")
 
     def after_run(self):

@@ -91,9 +91,12 @@ class GuestAuthor(Author):
             item["storage"] = "nas"
         elif is_replicated:
             item["storage"] = "tank"
+        elif "local" in needs:
+            has_thin = world.has(item["node"], "thin") and "template" not in needs
+            item["storage"] = self.pick(["tank", "thin"]) if has_thin else "tank"
         elif "template" in needs or not world.has(item["node"], item["storage"]):
             item["storage"] = self.pick(["tank", "nas"])
-        if self.chance(0.4):
+        if "local" not in needs and self.chance(0.4):
             item |= self.volume(item if is_replicated or "shared" in needs else {**item, "storage": None})
             for volume in (*item.get("disks", {}).values(), *item.get("mounts", {}).values()):
                 volume["storage"] = item["storage"] if is_replicated or self.chance(0.5) else "nas"
@@ -120,6 +123,12 @@ class GuestAuthor(Author):
         self.story.require(all(one is guest or one["kind"] != guest["kind"] for one in self.declared("pve_guests")))
         return [set_item("pve_guests", **self._draw_plain_guest(guest["kind"], storage="nas"))]
 
+    def add_neighbor(self):
+        """Add a guest that could attach the local volumes of the subject."""
+        guest = self.guest()
+        item = self._draw_plain_guest(guest["kind"], storage="nas", node=self._existing(guest).node)
+        return [set_item("pve_guests", **item)]
+
     def add_clone(self):
         source = self.pick_item([one for one in self.declared("pve_guests") if one.get("template")])
         item = {**self._name_guest(source["kind"]), "clone": source["vmid"]}
@@ -138,6 +147,21 @@ class GuestAuthor(Author):
 
     def add_guest_to_drained(self):
         return [set_item("pve_guests", **self._draw_plain_guest(node=self.pick(self.story.list_drained())))]
+
+    def renumber_guest(self):
+        guest = self.guest()
+        item = {**guest, "vmid": self._name_guest(guest["kind"])["vmid"], "unique_name": True}
+        references = self.delete_references(guest, str(guest["vmid"]))
+        return [
+            *references,
+            {"variable": "pve_guests", "delete": {"vmid": guest["vmid"]}},
+            set_item("pve_guests", **item),
+        ]
+
+    def clone_guest(self):
+        """Its source is no template, and may be running."""
+        source = self.guest()
+        return [set_item("pve_guests", **self._name_guest(source["kind"]), clone=source["vmid"], full=True)]
 
     def claim_guest(self):
         """Declare the VMID of somebody else's guest."""
@@ -172,6 +196,9 @@ class GuestAuthor(Author):
 
     def stop_guest(self):
         return _change(self.guest(), running=False)
+
+    def convert_guest(self):
+        return _change(self.guest(), template=True)
 
     def add_volume(self):
         guest = self.guest()
@@ -227,7 +254,7 @@ class GuestAuthor(Author):
         return {"rules": [{"type": "in", "action": "ACCEPT", "proto": "tcp", "dport": port} for port in ports]}
 
     def _admit_firewalls(self):
-        """The cluster's firewall stays off, because the simulation has no controller that it could lock out."""
+        """The cluster's firewall stays off, because no rule lets the controller in."""
         return {"variable": "pve_firewall_options", "value": {"enable": False}}
 
     def add_guest_rule(self):
@@ -303,6 +330,17 @@ class GuestAuthor(Author):
         ]
         return [*self._request_rebuild(guest, **self.pick(mistakes)), self._consent("pve_guest_rebuild", guest)]
 
+    def rebuild_unsupplied(self):
+        """The new guest needs something that its node lacks, so it would be created and then not start."""
+        guest = self.guest()
+        mistakes = [{"mounts": {"mp2": {"mp": "/host", "source": "/srv/missing"}}}, {"bridge": "vmbr9"}]
+        if guest["kind"] == "vm":
+            mistakes = [{"cicustom": "vendor=local:snippets/missing.yml"}, {"pci": {"hostpci0": {"mapping": "gone"}}}]
+            mistakes += [{"disks": {"scsi2": {"source": "/dev/missing"}}}]
+        if self.sid(guest) in self.names("pve_ha_guests"):
+            mistakes.append({"template": True})
+        return [*self._request_rebuild(guest, **self.pick(mistakes)), self._consent("pve_guest_rebuild", guest)]
+
     def destroy_with_backup(self):
         policy = {"variable": "pve_guest_remove_backup_max_age", "value": self.pick(["1h", "7d"])}
         return [policy, *self.pick([self.remove_guest, self.rebuild_guest])()]
@@ -333,6 +371,22 @@ class GuestAuthor(Author):
     def exclude_tag(self):
         self.story.require("pve_guest_exclude_tags" not in self.variables)
         return [{"variable": "pve_guest_exclude_tags", "value": ["terraform"]}]
+
+    def tag_guest(self):
+        return _change(self.guest(), tags=["terraform"])
+
+    def clone_excluded(self):
+        """The template now belongs to another tool."""
+        template = self.pick_item([one for one in self.declared("pve_guests") if one.get("template")])
+        return [*self.add_linked_clone(), {"variable": "pve_guests", "delete": {"vmid": template["vmid"]}}]
+
+    def add_empty_pool(self):
+        return [set_item("pve_access_pools", poolid="tofu")]
+
+    def remove_empty_pool(self):
+        """Others may have put guests into it."""
+        self.story.require("tofu" in self.names("pve_access_pools"))
+        return [set_item("pve_access_pools", poolid="tofu", state="absent")]
 
     # -- what guests share
 

@@ -89,6 +89,19 @@ class Hands:
     def join_pool(self):
         return "PUT", f"/pools/{self._any_of('pool')}", {"vms": self._guest().vmid}
 
+    def join_own_pool(self):
+        return "PUT", "/pools/tofu", {"vms": self._guest().vmid}
+
+    def _retain(self, retention):
+        self.story.require("frequent" in self.story.state.named("backup"))
+        return "PUT", "/cluster/backup/frequent", {"prune-backups": retention}
+
+    def keep_yearly(self):
+        return self._retain("keep-last=1,keep-yearly=5")
+
+    def keep_one(self):
+        return self._retain("keep-last=1")
+
     def change_guest(self):
         return self._configure(self._guest(), **self.pick([{"memory": 768}, {"description": "by hand"}]))
 
@@ -135,12 +148,31 @@ class Hands:
         settings = {"scsi5": volume.volid} if other.kind == "qemu" else {"mp5": f"{volume.volid},mp=/shared"}
         return self._configure(other, **settings)
 
+    def unshare_volume(self):
+        guests = self.story.state.guests.values()
+        guest, slot = self.pick([(one, slot) for one in guests for slot in ("scsi5", "mp5") if slot in one.config])
+        return self._configure(guest, delete=slot)
+
     def tie_to_node(self):
         guest = self._guest()
         ties = [{"mp4": "/srv/host,mp=/host"}]
         if guest.kind == "qemu":
             ties = [{"hostpci0": "0000:01:00.0"}, {"ide2": f"{ISO},media=cdrom"}]
         return self._configure(guest, **self.pick(ties))
+
+    def attach_device(self):
+        return self._configure(self._guest("qemu"), scsi4="/dev/sdb")
+
+    def insert_disc(self):
+        return self._configure(self._guest("qemu"), ide2=f"{ISO},media=cdrom")
+
+    def eject_disc(self):
+        return self._configure(self._guest("qemu"), ide2="none,media=cdrom")
+
+    def untie(self):
+        guest = self._guest()
+        slots = [slot for slot in ("scsi4", "hostpci0", "mp4") if slot in guest.config]
+        return self._configure(guest, delete=self.pick(slots))
 
     def clone(self):
         vmid = self.pick([one for one in FOREIGN if one not in self.story.state.guests])

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 import yaml
 
-from . import driver, faults, stories, wiring
+from . import advice, driver, faults, situations, stories, wiring
 from .clock import real
 from .coverage import Coverage
 from .events import EVENTS
@@ -169,9 +169,31 @@ def replay(options):
     return bool(violations)
 
 
+def try_situations(options):
+    """Show which guards they walk into, on the cluster of the seed, without other guests."""
+    layout, violations = {**stories.choose_layout(options.seed), "faults": 0}, []
+    print(json.dumps(layout))
+    for situation in situations.SITUATIONS:
+        if not any(text in situation for text in options.situations):
+            continue
+        print(f"\n{situation}")
+        story = stories.Story(layout, options.seed).draw_situation(situation)
+        for number, line in enumerate(story.events):
+            print(f"== {stories.describe(line)}")
+            for verdict, run in zip(story.verdicts, story.runs, strict=True):
+                for error in advice.list_errors(run.outcome)[:1] if verdict["event"] == number else ():
+                    print(f"   {' '.join(error.split())}")
+        for _number, name, text in story.violations:
+            print(f"{name}: {text}", flush=True)
+        violations += story.violations
+    return bool(violations)
+
+
 def main(options):
     wiring.connect(options.scratch)
     # or a fifth of the time goes into searching the same objects for garbage
     gc.freeze()
     gc.set_threshold(100_000, 20, 100)
+    if options.situations:
+        return int(try_situations(options))
     return int((replay if options.replay else compare if options.compare else search)(options))

@@ -3,6 +3,7 @@
 A situation is a row of steps about one guest, its subject. A step is the name of an event, perhaps with a variant for its
 C(draw), or "-" for none. Of steps with "|" between them, one is drawn. Those with "&" all happen, in any order: a refusal changes
 nothing, so one preparation serves many. "edit" is followed by a plan and a run, "draft" is not. An impossible step is left out.
+After a "+", a step names what stands in the way of its run (obstacles.py).
 """
 
 import itertools
@@ -17,6 +18,8 @@ _LOSE_NODE = "node_dies:subject recover"
 _AFTER_RETURN = "migrate:back&drain|upgrade&edit:rebuild_guest|edit:remove_guest|edit:add_ha&restore:confirmed|hour"
 _HALFWAY = "apply:halfway plan|- apply"
 _ACCESS = "draft:add_user draft:add_rule edit:add_acl|edit:add_token"
+# These edits are applied without a plan
+_PREPARATIONS = ("add_subject", "add_sibling", "add_neighbor", "add_empty_pool")
 
 # Before the arrow: what the subject is. If the inventory has no such guest, it gets one.
 SITUATIONS = (
@@ -39,6 +42,9 @@ SITUATIONS = (
     "container -> night change_by_hand:add_volume restore:confirmed edit:detach_volume|-",
     f"vm -> night leave_volume&change_by_hand:add_volume {_DESTROY_ONCE}",
     "-> edit:rebuild_wrongly&edit:rebuild_wrongly&edit:rebuild_wrongly",
+    "vm -> edit:rebuild_unsupplied&edit:rebuild_unsupplied&edit:rebuild_wrongly",
+    "ha -> edit:rebuild_unsupplied&edit:rebuild_unsupplied&edit:rebuild_wrongly",
+    "vm -> night restore:early&restore:misplaced&restore:confirmed+lock snapshot rollback:confirmed+lock",
     "attached -> change_by_hand:grant_guest change_by_hand:open_port edit:rebuild_guest",
     f"replicated -> night {_DESTROY_ONCE} hour",
     f"replicated -> night node_dies:other {_REPLACE}&migrate:offline node_returns hour",
@@ -52,6 +58,7 @@ SITUATIONS = (
     "vm -> edit:move_volume|edit:restart_guest&edit:resize|edit:replace_device",
     "-> edit:take_address edit:restart_guest|edit:change_pool edit:change_pool|edit:remove_pool",
     "template -> edit:add_clone edit:add_clone|edit:change_guest",
+    "-> snapshot_by_hand edit:renumber_guest&edit:convert_guest&edit:clone_guest",
     "vm -> edit:use_file edit:remove_file",
     "-> edit:add_file edit:remove_file edit:remove_storage",
     "-> draft:change_memory draft:add_guest apply:limited",
@@ -63,6 +70,29 @@ SITUATIONS = (
     "replicated -> hour change_by_hand:pause_replication|storage_goes_away|snapshot_by_hand migrate&drain|upgrade",
     "-> night drain:interrupt edit:add_guest_to_drained&migrate:drained&restore:drained&drain:other end_maintenance",
     "-> node_dies:other upgrade&drain&migrate:offline shut_down|node_returns",
+    "local vm -> snapshot_by_hand migrate&migrate:elsewhere switch_by_hand migrate&migrate:elsewhere switch_by_hand",
+    "local -> edit:add_neighbor change_by_hand:share_volume migrate:borrower change_by_hand:unshare_volume",
+    "local template -> edit:add_linked_clone migrate:borrower&migrate",
+    "shared vm -> change_by_hand:insert_disc migrate change_by_hand:eject_disc change_by_hand:attach_device migrate"
+    " change_by_hand:untie",
+    "shared -> migrate:restart+no_route&migrate:restart+lock&migrate:failing&drain:failing end_maintenance",
+    "ha shared -> drain:interrupt+disarmed&drain:interrupt+own_lrm&drain:interrupt+no_manager"
+    "&drain:interrupt+other_lrms&migrate:restart+ha_error&shut_down+ha_error&migrate:elsewhere",
+    "ha container shared -> drain:keep&drain:default edit:pin_here migrate:restart&drain:interrupt draft:drop_pin",
+    "ha vm shared -> change_by_hand:insert_disc edit:pin_elsewhere change_by_hand:eject_disc",
+    "ha vm replicated -> hour edit:pin_elsewhere draft:drop_pin",
+    # backup jobs
+    "-> migrate:restart+bound_job edit:keep_last edit:keep_monthly change_by_hand:keep_yearly edit:keep_last"
+    " change_by_hand:keep_one",
+    # shutdowns
+    "vm -> shut_down+pause&shut_down+lock&shut_down:unconfirmed shut_down:failing|shut_down",
+    "-> drain:interrupt shut_down end_maintenance node_dies:other shut_down:unaware node_returns",
+    "local -> edit:add_neighbor drain:overtaken end_maintenance shut_down:overtaken",
+    # guests of another tool
+    "-> draft:exclude_tag edit:tag_guest",
+    "template -> draft:exclude_tag change_by_hand:exclude edit:clone_excluded",
+    "-> draft:exclude_tag edit:add_empty_pool create_by_hand change_by_hand:exclude change_by_hand:join_own_pool"
+    " edit:remove_empty_pool",
     # copies
     "-> night leave_volume:spare drill&restore:beside&restore:beside",
     # tasks that end halfway
@@ -93,6 +123,7 @@ SITUATIONS = (
     f"-> {_ACCESS} edit:drop_variable edit:delete_grant|edit:edit_groups|edit:edit_secret",
     f"-> hand_over:pulled {_ACCESS} hand_over:behind edit:delete_grant|edit:add_group",
     "-> hand_over:pulled edit:change_memory|edit:edit_groups hand_over:behind plan apply",
+    "-> edit:lock_out&edit:remove_built_in",
     "-> edit:add_guest_rule change_by_hand:open_port edit:add_guest_rule",
     "-> edit:add_pool change_by_hand:join_pool edit:add_pool|edit:remove_pool edit:remove_built_in|-",
 )
@@ -109,6 +140,7 @@ def _list_traits(story, item):
         item["kind"]: True,
         "template": item.get("template"),
         "shared": all(volume and volume.is_shared for volume in volumes),
+        "local": not (state.list_jobs(vmid) or any(volume and volume.is_shared for volume in volumes)),
         "replicated": state.list_jobs(vmid),
         "ha": vmid in state.managed,
         "picky": "bridge" in item or "vlan" in item,
@@ -133,19 +165,24 @@ def _expand(step):
     if name == "draft":
         return [f"edit:{variant}"]
     if name == "edit":
-        return [step, "apply"] if variant.startswith(("add_subject", "add_sibling")) else [step, "plan", "apply"]
+        return [step, "apply"] if variant.startswith(_PREPARATIONS) else [step, "plan", "apply"]
     return [] if name == "-" else [step]
 
 
+def draw_steps(story, situation):
+    """Return the steps of a situation, and choose its subject."""
+    needs, _arrow, row = situation.partition("->")
+    steps = []
+    if subjects := _list_subjects(story, set(needs.split())):
+        story.subject = story.pick(subjects)
+    else:
+        steps.append(f"edit:add_subject {needs}")
+    for group in (words.split("&") for words in row.split()):
+        steps += [story.random.choice(step.split("|")) for step in story.random.sample(group, len(group))]
+    return list(itertools.chain.from_iterable(map(_expand, steps)))
+
+
 def deal(story, seed):
-    """Yield the steps of one situation after the other, and choose its subject."""
+    """Yield the steps of one situation after the other."""
     for number in itertools.count(seed * _PER_STORY):
-        needs, _arrow, row = _DECK[number % len(_DECK)].partition("->")
-        steps = []
-        if subjects := _list_subjects(story, set(needs.split())):
-            story.subject = story.pick(subjects)
-        else:
-            steps.append(f"edit:add_subject {needs}")
-        for group in (words.split("&") for words in row.split()):
-            steps += [story.random.choice(step.split("|")) for step in story.random.sample(group, len(group))]
-        yield list(itertools.chain.from_iterable(map(_expand, steps)))
+        yield draw_steps(story, _DECK[number % len(_DECK)])

@@ -86,7 +86,7 @@ class State:
 
     def __init__(self, world, earlier=None):
         self.files, self.time = _read_files(world.pve), CLOCK.now
-        self.backups = world.data.list_backups()
+        self.backups, self.offline = world.data.list_backups(), world.named("off", "cut", "new")
         self.running = {}
         for node in world.nodes:
             for marker in sorted((world.base / node / guests.RUNNING.lstrip("/")).glob("*")):

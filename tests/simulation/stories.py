@@ -10,7 +10,7 @@ import shutil
 from dataclasses import dataclass
 from functools import cached_property
 
-from . import advice, driver, faults, invariants, others, situations  # noqa: F401 -- others declares events
+from . import advice, driver, faults, invariants, obstacles, others, situations  # noqa: F401 -- others declares events
 from .actions import Validation
 from .events import EVENTS
 from .inventory import Checkout, list_items
@@ -73,6 +73,13 @@ class Run:
         """The VMIDs of the backups, by those under which it restores them."""
         items = [one if isinstance(one, dict) else {"vmid": one} for one in self.extra.get("pve_restore_guests", ())]
         return {str(item.get("new_vmid", item["vmid"])): str(item["vmid"]) for item in items}
+
+    @property
+    def migrated(self):
+        """The VMIDs that it asks guest_migrate to move."""
+        return [
+            one["vmid"] if isinstance(one, dict) else one for one in self.extra.get("migration", {}).get("guests", ())
+        ]
 
     @property
     def is_preview(self):
@@ -274,18 +281,20 @@ class Story:
 
     def play(self, line):
         """Return whether the event was possible."""
-        event, arguments = EVENTS[line["do"]], {key: line[key] for key in line if key not in ("do", "faults")}
+        event = EVENTS[line["do"]]
+        arguments = {key: line[key] for key in line if key not in ("do", "faults", "despite")}
         self.events.append(line)
         self._faults = copy.deepcopy(line.get("faults", []))
         self.world.data.write(self.state.guests.values())
         self.state = copy.copy(self.state)
         self.state.volumes = self.world.data.list_volumes()
         try:
-            event.play(self, **arguments)
+            with obstacles.hold(self, line.get("despite")):
+                event.play(self, **arguments)
         except Impossible:
             self.events.pop()
             return False
-        if event.who != "operator":
+        if event.who != "operator" or "despite" in line:
             self._calm_run = None
         if event.who in ("others", "world"):
             self.world.come_to_rest()
@@ -359,10 +368,13 @@ class Story:
             self._agenda.pop(0)
 
     def _draw_line(self, step):
+        step, _plus, obstacle = step.partition("+")
         name, _colon, variant = step.partition(":")
         self.require(name in self.layout.get("events", EVENTS))
         line = {"do": name, **EVENTS[name].draw(self, *filter(None, [variant]))}
         # a fault would often hide what a situation is about
+        if obstacle:
+            return {**line, "despite": {"obstacle": obstacle, "vmid": self.guest(self.subject).vmid}}
         share = self.layout["faults"] / (4 if self.subject else 1)
         if EVENTS[name].who == "operator" and name != "follow_advice" and self.random.random() < share:
             count, storages = self.random.choice([1, 1, 2]), [*self.storages, "backup"]
@@ -373,19 +385,29 @@ class Story:
         """Each story has its own mix of events, so that rare ones meet."""
         weights = {name: event.weight * self.random.choice([0.2, 1, 1, 3]) for name, event in EVENTS.items()}
         while len(self.events) < length - 1:
-            step = self._choose(weights)
-            try:
-                line = self._draw_line(step)
-            except Impossible:
-                if step.startswith("edit:"):
-                    self._skip_runs()
-                continue
-            self.play(json.loads(json.dumps(line)))
+            self._take_step(self._choose(weights))
         self.play({"do": "follow_advice"})
         return self
 
+    def draw_situation(self, situation):
+        self._agenda = situations.draw_steps(self, situation)
+        self._take_step(self._agenda.pop(0))
+        while self._agenda:
+            self._take_step(self._choose({}))
+        self.play({"do": "follow_advice"})
+        return self
 
-def draw(seed, length):
+    def _take_step(self, step):
+        try:
+            line = self._draw_line(step)
+        except Impossible:
+            if step.startswith("edit:"):
+                self._skip_runs()
+            return
+        self.play(json.loads(json.dumps(line)))
+
+
+def choose_layout(seed):
     chance = random.Random(seed)
     layout = draw_layout(chance)
     layout["storages"] = chance.choice(
@@ -395,7 +417,11 @@ def draw(seed, length):
     layout["focus"], layout["git"] = chance.choice(["guests", "guests", "access"]), chance.random() < 0.5
     layout["faults"] = chance.choice([0.1, 0.4, 0.7])
     layout["situations"] = chance.choice([0.4, 0.9, 0.9, 0.9, 0.9])
-    return Story(layout, seed).draw(length)
+    return layout
+
+
+def draw(seed, length):
+    return Story(choose_layout(seed), seed).draw(length)
 
 
 def draw_for_rack(seed):
@@ -416,6 +442,7 @@ def describe(line):
     arguments = {one.name: line.get(one.name, one.default) for one in parameters}
     told = event.text(**arguments) if callable(event.text) else event.text.format(**arguments)
     told = told.removesuffix(" {}").removesuffix(" None")
+    told += f", while {obstacles.describe(line['despite'])}" if "despite" in line else ""
     return told + "".join(f", with the fault: {faults.describe(fault)}" for fault in line.get("faults", ()))
 
 

@@ -29,7 +29,7 @@ from . import tasks as halfway
 from .clock import CLOCK
 from .collection import load
 from .faults import Faults
-from .world import GIB, SHARED
+from .world import CONTROLLER, GIB, SHARED
 
 errors = load("module_utils.core.errors")
 _BOOKKEEPING = re.compile(r"\.tmp|~$|-turn\.json|-history/")
@@ -114,7 +114,7 @@ class Wiring:
         if error := re.search(r"TASK ERROR: (.*)", task.log.read_text()):
             self.world.incidents.rejected.append(f"{kind} {ident}: {error[1]}")
         tasklist.update(task)
-        self.faults.after_task()
+        self.faults.after_task(task)
         return task.upid
 
     def interrupt_task(self, _kind, _vmid):
@@ -223,6 +223,8 @@ def _wire_machine():
     socket.gethostname, os.geteuid = paths.node_name, lambda: 0
     socket.socket.connect = socket.socket.connect_ex = socket.socket.sendto = _refuse_network
     socket.getaddrinfo = programs.resolve
+    lockout = load("module_utils.resources.firewall.lockout")
+    lockout.ssh_port, lockout.ssh_peers = lambda: 22, lambda _port: {CONTROLLER}
     syslog.syslog = lambda *words: WIRING.journal.append(words[-1])
     load("module_utils.maintenance.answers").probe = lambda _machine, asked: programs.probe(WIRING.world, asked)
 

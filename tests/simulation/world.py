@@ -17,6 +17,8 @@ from .clock import CLOCK, START
 from .data import Data
 
 NAME = "rack"
+# It is outside of the nodes' own network, which Proxmox always lets in
+CONTROLLER = "198.51.100.7"
 GIB = 2**30
 TEMPLATE, IMAGE, SNIPPET = "local:vztmpl/debian.tar.zst", "local:import/debian.qcow2", "local:snippets/user.yml"
 ISO = "local:iso/debian.iso"

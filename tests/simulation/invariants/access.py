@@ -1,9 +1,12 @@
 """What the inventory has granted, it takes back, and the secrets that it has are the ones that work."""
 
+import re
+
 from pvestandin import passwords
 from pvestandin.errors import Failure
 
 from ..inventory import SECRETS, is_absent, list_items
+from ..world import CONTROLLER
 from .consents import is_left_alone
 from .table import invariant, is_complete
 
@@ -104,3 +107,18 @@ def written_secrets_work(story, run):
         is_of_inventory = any(_opens(stored, secret) for secret in SECRETS)
         if is_of_inventory or not stored or not _may_be_chosen(story, key, option, item[option]):
             yield f"leaves the {option} of a {key[0]} unapplied: {key[1]}"
+
+
+def _locks_out(state):
+    """Of all that a story may declare, only the IP set management lets the controller reach SSH."""
+    is_enabled = re.search(r"(?m)^enable: [1-9]", state.files.get("firewall/cluster.fw", ""))
+    return is_enabled and CONTROLLER not in state.objects.get(("ipset", "management"), {}).get("members", ())
+
+
+@invariant
+def administrators_keep_their_access(_story, run):
+    """roles/pve_firewall/README.md: it "refuses any change that would lock out an address with an open SSH connection"."""
+    if _locks_out(run.after) and not _locks_out(run.before):
+        yield "locks the controller out"
+    if "enable" in run.changes.get(("user", "root@pam"), {}):
+        yield "disables root@pam"

@@ -100,7 +100,16 @@ def operations_reach_their_goal(story, run):
     for vmid, nodes in run.after.running.items():
         if set(nodes) & set(emptied) and policy.get(vmid) != "keep":
             yield f"leaves a guest on a node that it should empty: {vmid}"
+    for vmid in run.migrated if run.has_steady_nodes else ():
+        # HA may move its guest on by its rules
+        is_free = vmid not in run.after.managed or not (run.after.named("rule") or run.after.named("ha_group"))
+        if is_free and run.after.guests[vmid].node != run.extra["migration"]["node"]:
+            yield f"succeeds without having moved a guest: {vmid}"
     shutdown = run.previous
+    is_up = run.playbook == "startup" and not any(kind.startswith("node") for kind in run.outcome.struck)
+    if is_up and shutdown and shutdown.playbook == "shutdown":
+        for vmid in sorted(shutdown.before.running.keys() - run.after.running.keys() - run.after.managed):
+            yield f"leaves a guest off that ran before the shutdown: {vmid}"
     has_begun = shutdown and shutdown.playbook == "shutdown" and shutdown.outcome.writes
     if run.playbook == "startup" and run.is_calm and has_begun:
         for vmid in sorted(shutdown.before.running.keys() ^ run.after.running.keys()):
@@ -118,7 +127,7 @@ def recovery_brings_guests_back(story, run):
         is_stranded = guest.node in run.lost_nodes and guest.node not in world.online and vmid not in run.after.managed
         is_shared = volumes and all(volume and volume.is_shared for volume in volumes)
         # docs/placement.md: it "Stays down" if it "needs a path or PCI address of its old node"
-        is_tied = "hostpci0" in guest.config or any(word.startswith("/srv/host") for word in guest.words)
+        is_tied = "hostpci0" in guest.config or any(word.startswith(("/srv/host", "/dev/")) for word in guest.words)
         if (
             is_stranded
             and is_shared

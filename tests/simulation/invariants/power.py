@@ -87,7 +87,7 @@ def _list_allowed(story, run, guest):
         return _list_allowed_by_policy(run, guest, run.extra["maintenance"]["guests"])
     if "maintenance" in run.extra:
         return set() if run.drained_node else returning
-    if migration and (guest.vmid in migration["guests"] or (is_managed and _has_companions(run, guest))):
+    if migration and (guest.vmid in run.migrated or (is_managed and _has_companions(run, guest))):
         return _moving(guest) if migration["restart"] else {MOVE}
     if not find_consent(story, run, guest.vmid):
         return set()

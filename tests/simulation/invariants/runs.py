@@ -30,7 +30,7 @@ def confirmations_count(_story, run):
 @invariant
 def operations_check_first(_story, run):
     """docs/placement.md, docs/drain.md: what Proxmox would refuse, the collection refuses before the first guest moves."""
-    is_operation = run.playbook in ("modules", "upgrade", "restore")
+    is_operation = run.playbook in ("modules", "upgrade", "restore", "shutdown")
     # docs/drain.md: the end of a maintenance brings back what it can, and then fails
     is_operation = is_operation and run.extra.get("maintenance") != {"state": "absent"}
     # docs/replication.md: they "run failed jobs again before the first guest moves". No check foresees a full storage.
