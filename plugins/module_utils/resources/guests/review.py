@@ -174,6 +174,8 @@ class Review:
             for finding in refuse_failing_jobs(self._view, self._view.list_jobs(plan.vmid), replicated):
                 yield finding.inside("move_volumes").inside(plan.where)
         yield from settings.check_unreadable_slots(plan, self._view)
+        if plan.existing:
+            yield from new_guests.check_files(plan, self._view)
 
     def _review_pools(self) -> Iterator[Finding]:
         yield from _run_checks([settings.check_pool], self.plans.values(), self._view)

@@ -15,6 +15,7 @@ from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import gue
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recorder, store
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Origin
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.checks import values
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.options import rebuild_time
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild import steps
@@ -460,14 +461,13 @@ def test_mistyped_value_is_refused_without_a_trial(site, way, key):
     assert (site.kept(), site.config(310), site.calls()) == (*before, [])
 
 
-@pytest.mark.parametrize(
-    ("way", "key"), [("image", "vmstatestorage"), ("clone", "vmstatestorage"), ("container", "searchdomain")]
-)
-def test_value_that_proxmox_rejects_leaves_the_old_guest(site, way, key):
+@pytest.mark.parametrize(("way", "key"), [("image", "ostype"), ("clone", "scsihw"), ("container", "arch")])
+def test_value_that_only_proxmox_rejects_leaves_the_old_guest(site, way, key, monkeypatch):
+    monkeypatch.setattr(values, "check_values", lambda _definition, _change: ())
     site.in_service(WAYS[way])
     before = site.kept(), site.config(310)
-    result = site.attempt(asked(WAYS[way], **{key: "ty?po"}))
-    assert f"[310].{key}: Proxmox rejects it: invalid format" in result["msg"]
+    result = site.attempt(asked(WAYS[way], **{key: "typo"}))
+    assert f"[310].{key}: Proxmox rejects it: value 'typo'" in result["msg"]
     assert (site.kept(), site.config(310), site.calls()) == (*before, [f"PUT {site.path(310)}/config"])
 
 

@@ -54,8 +54,11 @@ def check_free_vmid(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
 
 
 def check_files(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
-    for option, volume in plan.wanted.list_files().items():
-        node = plan.wanted.node or view.api.client.node
+    """An existing guest is only checked for the images that it gets."""
+    files, node = plan.wanted.list_files(), plan.wanted.node or view.api.client.node
+    if plan.existing:
+        files, node = dict(plan.to_set.list_files().items() - plan.before.list_files().items()), plan.existing.node
+    for option, volume in sorted(files.items()):
         volumes = view.find_files_like(node, volume)
         if volume not in volumes:
             problem = f"{missing('volume', volume, volumes)} on {node}"

@@ -20,6 +20,7 @@ from ....guests.devices import DISK_BUSES
 from ....guests.guest import CONTAINER, VM, GuestKind
 from ....guests.values import get_table
 from ..options.definition import GuestDefinition
+from ..options.vm_devices import DRIVE
 
 
 @dataclass(frozen=True)
@@ -49,6 +50,27 @@ _DISPLAY = "cirrus|qxl[234]?|none|serial[0-3]|std|virtio(-gl)?|vmware"
 _ID_MAP = Form(
     r"passthrough|[ug]:\d+:\d+:[1-9]\d*(;[ug]:\d+:\d+:[1-9]\d*)*", "passthrough, or ranges such as u:0:1000:1"
 )
+_LABEL = "[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?"
+_DOMAIN = rf"{_LABEL}(\.{_LABEL})*"
+_IPV4, _IPV6 = r"\d+(\.\d+){3}", "[0-9A-Fa-f]*:[0-9A-Fa-f:.]+"
+# The field tables have read these as addresses of either version
+_ADDRESSING = {
+    "ip": Form(rf"dhcp|manual|{_IPV4}/\d+", "dhcp, manual, or an IPv4 address with its prefix length"),
+    "ip6": Form(rf"auto|dhcp|manual|{_IPV6}/\d+", "auto, dhcp, manual, or an IPv6 address with its prefix length"),
+    "gw": Form(_IPV4, "an IPv4 address without a prefix length"),
+    "gw6": Form(_IPV6, "an IPv6 address without a prefix length"),
+}
+_UNICAST = Form(".[02468ACE]:.*", "a unicast MAC address, whose first byte is even")
+_NOTES = Form("(?s).{0,8192}", "at most 8192 characters")
+_WHOLE = Form(r"\d+", "a whole number of 0 or more")
+_MOUNT_PATH = Form(r"(?!\.\./|.*/\.\.?(/|$)).+", "a path without '.' and '..' in it")
+_PCI_ADDRESS = r"([0-9a-f]{4,}:)?[0-9a-f]{2}:[0-9a-f]{2}(\.[0-9a-f])?"
+_PCI_ID = Form("0x[0-9A-Fa-f]{4}", "an ID such as 0x10de")
+
+
+def _list_of(pattern: str, meaning: str) -> Form:
+    return Form(f"(?:{pattern})(?:;(?:{pattern}))*", meaning)
+
 
 # By option, or by option and key
 _FORMS: Mapping[GuestKind, Mapping[str, Form]] = {
@@ -58,6 +80,10 @@ _FORMS: Mapping[GuestKind, Mapping[str, Form]] = {
         "cicustom": Form(
             f"((meta|network|user|vendor)={_VOLUME},*)+", "snippets such as vendor=local:snippets/vendor.yml"
         ),
+        "cpulimit": Form(r"(\d\d?|1[01]\d|12[0-7])(\.\d+)?|128", "0 to 128"),
+        "description": _NOTES,
+        **{f"disks.{key}": _WHOLE for key in DRIVE.keys if key.startswith(("iops", "bps"))},
+        "disks.file": Form(r"none|cdrom|/.+|[^/:]+:.+", "none, or a volume such as local:iso/debian.iso"),
         "disks.aio": _one_of("native threads io_uring"),
         "disks.cache": _one_of("none writethrough writeback unsafe directsync"),
         "disks.format": _FORMAT,
@@ -76,6 +102,7 @@ _FORMS: Mapping[GuestKind, Mapping[str, Form]] = {
             r"[01]|((network|disk|cpu|memory|usb|cloudinit)([,; ]+|$))+",
             "0, 1, or some of network, disk, cpu, memory, usb, cloudinit",
         ),
+        **{f"ipconfig.{key}": form for key, form in _ADDRESSING.items()},
         "ivshmem.name": Form("[A-Za-z0-9-]+", "letters, digits and '-'"),
         "keyboard": _one_of(
             "da de de-ch en-gb en-us es fi fr fr-be fr-ca fr-ch hu is it ja lt mk nl no pl pt pt-br sl sv tr"
@@ -85,7 +112,9 @@ _FORMS: Mapping[GuestKind, Mapping[str, Form]] = {
             "a machine type such as q35 or pc-i440fx-9.2",
             {"type": _MACHINE, "viommu": "intel|virtio", "aw-bits": r"\d+", "enable-s[34]": _SWITCH},
         ),
+        "nameserver": _list_of(f"{_IPV6}|{_DOMAIN}", "IP addresses"),
         "networks.bridge": _INTERFACE,
+        "networks.macaddr": _UNICAST,
         "networks.trunks": _RANGES,
         "numa_nodes.cpus": _RANGES,
         "numa_nodes.hostnodes": _RANGES,
@@ -93,6 +122,8 @@ _FORMS: Mapping[GuestKind, Mapping[str, Form]] = {
         **dict.fromkeys(
             ("parallel0", "parallel1", "parallel2"), Form(r"/dev/(parport|usb/lp)\d+", "a port such as /dev/parport0")
         ),
+        "pci.host": _list_of(_PCI_ADDRESS, "an address in lower case, such as 0000:01:00.0"),
+        **dict.fromkeys(("pci.vendor_id", "pci.device_id", "pci.sub_vendor_id", "pci.sub_device_id"), _PCI_ID),
         "rng0": _pairs(
             "source",
             "a source such as /dev/urandom",
@@ -102,6 +133,7 @@ _FORMS: Mapping[GuestKind, Mapping[str, Form]] = {
         **dict.fromkeys(
             ("serial0", "serial1", "serial2", "serial3"), Form("socket|/dev/.+", "socket, or a device of the node")
         ),
+        "smbios1.uuid": Form("[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}", "a UUID"),
         "startdate": Form(r"now|\d{4}(-\d\d?){2}(T\d\d?(:\d\d?){2})?", "now, or a time such as 2020-01-31T12:00:00"),
         "tpmstate.format": _one_of("raw qcow2 vmdk"),
         "tpmstate.version": _one_of("v1.2 v2.0"),
@@ -111,9 +143,10 @@ _FORMS: Mapping[GuestKind, Mapping[str, Form]] = {
         ),
         "vga": _pairs(
             "type",
-            "a display such as std, virtio, qxl or serial0",
-            {"type": _DISPLAY, "memory": r"\d+", "clipboard": "vnc"},
+            "a display such as std, virtio, qxl or serial0, with a memory of 4 to 512",
+            {"type": _DISPLAY, "memory": r"[4-9]|[1-4]?\d\d|50\d|51[0-2]", "clipboard": "vnc"},
         ),
+        "vmstatestorage": Form(r"[A-Za-z][\w.-]*[A-Za-z0-9]", "the name of a storage"),
         "watchdog": _pairs(
             "model",
             "a watchdog such as model=i6300esb,action=reset",
@@ -122,17 +155,25 @@ _FORMS: Mapping[GuestKind, Mapping[str, Form]] = {
     },
     CONTAINER: {
         "arch": _one_of("amd64 i386 arm64 armhf riscv32 riscv64"),
+        "description": _NOTES,
+        **dict.fromkeys(("devices.gid", "devices.uid"), _WHOLE),
         "devices.mode": Form("0[0-7]{3}", "an octal mode in quotes, such as '0660'"),
         "devices.path": Form("/dev/.+", "a path below /dev"),
         "features.mount": Form(r"[\w; ]+", "types of file systems"),
         "hookscript": _SCRIPT,
         "mounts.idmap": _ID_MAP,
+        **dict.fromkeys(("mounts.mp", "mounts.source"), _MOUNT_PATH),
+        "nameserver": _list_of(rf"{_IPV4}|{_IPV6}(%[\w.]+)?", "IP addresses"),
+        **{f"networks.{key}": form for key, form in _ADDRESSING.items()},
         "networks.bridge": _INTERFACE,
+        "networks.hwaddr": _UNICAST,
         "networks.name": _INTERFACE,
         "ostype": _one_of("debian devuan ubuntu centos fedora opensuse archlinux alpine gentoo nixos unmanaged"),
         "rootfs.idmap": _ID_MAP,
+        "searchdomain": _list_of(_DOMAIN, "DNS names"),
     },
 }
+_REQUIRED_KEYS = {"audio0": "device", "ivshmem": "size"}
 # The keys of a VM's disk that only some buses have
 _BUSES = {
     "iothread": ("scsi", "virtio"),
@@ -166,6 +207,8 @@ def _check_value(forms: Mapping[str, Form], path: str, value: object, old: objec
     if value is None or value == old:
         return
     if isinstance(value, Mapping):
+        if path in _REQUIRED_KEYS and value.get(_REQUIRED_KEYS[path]) is None:
+            yield Finding(_REQUIRED_KEYS[path], "required")
         old_keys = get_table({path: old}, path)
         for key, inner in value.items():
             for finding in _check_value(forms, f"{path}.{key}", inner, old_keys.get(key)):

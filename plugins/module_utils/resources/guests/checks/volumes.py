@@ -42,10 +42,20 @@ def is_unlimited(disk: Disk) -> bool:
     return bool(disk.size) and number_of_bytes(disk.size) == 0
 
 
+def _check_content_type(plan: GuestPlan, view: ClusterView, disk: Disk) -> Iterator[Finding]:
+    storage = view.get_settled_storage(disk.storage)
+    if storage.is_known and not storage.takes(plan.kind):
+        problem = f"{disk.storage} does not have the content type {plan.kind.content}"
+        yield Finding("storage", problem, "Choose another storage, or add that type to its content")
+
+
 def _check_new_volume(plan: GuestPlan, view: ClusterView, disk: Disk) -> Iterator[Finding]:
     if disk.source and not disk.is_path:
         hint = "Use source for a device of the node, storage for a new volume, or import_from for a copy"
         yield Finding("source", "existing volumes cannot be attached", hint if plan.kind is VM else "")
+    # the choice of its node checks this for an empty guest
+    if disk.storage and not plan.starts_empty:
+        yield from _check_content_type(plan, view, disk)
     if plan.kind is CONTAINER and is_unlimited(disk) and view.get_settled_storage(disk.storage).needs_size:
         yield Finding("size", f"{view.get_storage(disk.storage).title} has no volumes without a size limit")
     # an import falls back to the format of the storage
@@ -59,8 +69,7 @@ def _check_new_volume(plan: GuestPlan, view: ClusterView, disk: Disk) -> Iterato
 def _check_existing_volume(plan: GuestPlan, view: ClusterView, disk: Disk, old: Disk) -> Iterator[Finding]:
     if disk.storage != old.storage:
         storage = view.get_settled_storage(disk.storage)
-        if storage.is_known and not storage.takes(plan.kind):
-            yield Finding("storage", f"{disk.storage} does not have the content type {plan.kind.content}")
+        yield from _check_content_type(plan, view, disk)
         if plan.kind is CONTAINER and is_unlimited(old) and storage.needs_size:
             hint = "Choose a ZFS storage"
             if _can_grow(plan, view, old, old.storage):

@@ -328,6 +328,18 @@ def test_changes_that_pass_a_lock():
     assert (refusal.warning, refusal.hint) == (False, "Resume it with 'qm start 100'")
 
 
+def test_existing_guest_is_checked_for_the_images_that_it_gets():
+    gone = {"disks": {"ide0": {"media": "cdrom", "file": "local:iso/gone.iso"}}}
+    (refusal,) = new_guests.check_files(update({}, gone), VIEW)
+    assert (refusal.path, refusal.absent) == ("disks.ide0.file", "volume local:iso/gone.iso")
+    assert list(new_guests.check_files(update(gone, gone), VIEW)) == []
+
+
+def test_added_volume_needs_the_content_type():
+    plan = update({}, {"mounts": {"mp0": {"storage": "nas", "mp": "/srv"}}}, CONTAINER)
+    assert [one.problem for one in volumes.check_volumes(plan, VIEW)] == ["nas does not have the content type rootdir"]
+
+
 def test_source_of_a_disk_is_no_volume():
     (refusal,) = volumes.check_volumes(update({}, {"disks": {"scsi5": {"source": "nas:102/vm-102-disk-0.raw"}}}), VIEW)
     assert str(refusal).startswith("disks.scsi5.source: existing volumes cannot be attached")

@@ -41,6 +41,8 @@ def list_limited(definition, release):
                 continue
             if part and not part.single:
                 yield inner, part.option, lambda value, key=key, slot=name: {slot: {key: value}}
+            elif name == "audio0" and key != "device":
+                yield inner, name, lambda value, key=key: f"device=AC97,{key}={value}"
             else:
                 yield inner, part.option if part else name, lambda value, key=key: f"{key}={value}"
 
@@ -69,9 +71,23 @@ def test_choices_and_patterns_of_the_schema(definition, release):
         (VM, "disks", {"scsi30": {"ssd": True}}, {"scsi31": {"ssd": True}}),
         (VM, "disks", {"virtio0": {"iothread": True}}, {"sata0": {"iothread": True}}),
         (VM, "disks", {"sata0": {"ssd": True}}, {"virtio0": {"ssd": False}}),
+        (VM, "cpulimit", 127.5, 128.5),
+        (VM, "description", "a\n" * 4096, "a" * 8193),
+        (VM, "vga", "std,memory=512", "std,memory=513"),
+        (VM, "audio0", {"device": "AC97"}, {"driver": "spice"}),
+        (VM, "disks", {"scsi0": {"iops_rd": 100}}, {"scsi0": {"iops_rd": 1.5}}),
+        (VM, "disks", {"ide0": {"file": "local:iso/a.iso"}}, {"ide0": {"file": "a.iso"}}),
+        (VM, "ipconfig", {"ipconfig0": {"ip": "192.0.2.5/24"}}, {"ipconfig0": {"ip": "192.0.2.5"}}),
+        (VM, "networks", {"net0": {"macaddr": "bc:24:11:00:00:01"}}, {"net0": {"macaddr": "01:00:5e:00:00:01"}}),
+        (VM, "pci", {"hostpci0": {"host": "0000:01:00.0;02:00"}}, {"hostpci0": {"host": "1:00"}}),
+        (CT, "nameserver", ["192.0.2.1", "fe80::1%eth0", "::1"], ["dns.example.org"]),
+        (CT, "searchdomain", ["example.org", "lan"], ["a_b"]),
+        (CT, "networks", {"net0": {"ip6": "2001:db8::5/64", "gw6": "fe80::1"}}, {"net0": {"ip": "auto"}}),
+        (CT, "mounts", {"mp0": {"mp": "/srv/.cache"}}, {"mp0": {"mp": "/srv/../x"}}),
         (CT, "hookscript", "local:snippets/hook.pl", "/root/hook.pl"),
         (CT, "devices", {"dev0": {"path": "/dev/kvm", "mode": "0660"}}, {"dev0": {"path": "/dev/kvm", "mode": 0o660}}),
     ],
+    ids=lambda value: str(getattr(value, "name", value))[:20],
 )
 def test_forms(definition, name, good, bad):
     assert problems(definition, name, good) == []
