@@ -194,6 +194,20 @@ class HaView(NodeView):
                 return rule
         return None
 
+    def find_recalling_group(self, sid: str, node: str) -> str:
+        """Return the title of the HA group by which the manager would at once move a running guest on from a node.
+
+        Proxmox VE 8 accepts such a migration (select_service_node in PVE/HA/Manager.pm).
+        """
+        if self.api.client.version[0] >= 9 or not self.find_ha_status() or self.get_requested_state(sid) != "started":
+            return ""
+        has_failback = not get_switch(self.get_ha_group(sid), "nofailback")
+        available = set(self.online_nodes) - self.ha_status.in_maintenance
+        for rule in self.ha_rules:
+            if sid in rule.guests and not rule.is_pin and node not in rule.best(available if has_failback else [node]):
+                return rule.title
+        return ""
+
     def find_forbidding_rule(self, sid: str, node: str) -> str:
         """Return the title of the strict rule by which HA would move a guest away from a node. A pin follows its guest."""
         if self.get_requested_state(sid) in ("started", "stopped"):

@@ -62,7 +62,7 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
     migrations = [plan(guest, item["node"], item.get("storage")) for guest, item in found if guest.node != item["node"]]
     for migration in migrations:
         migration.take_space()
-        findings += _refuse_lost_backups(migration)
+        findings += _refuse_recall(migration) or _refuse_lost_backups(migration)
     if source is not None:
         migrations += _spread(view, source, targets, plan)
     moves = []
@@ -81,6 +81,16 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
             "after": {one.guest.title: one.target for one in moves},
         },
     }
+
+
+def _refuse_recall(migration: Migration) -> list[Finding]:
+    guest, target = migration.guest, migration.target
+    if list_refusals(migration.findings) or not migration.status.is_managed:
+        return []
+    if group := migration.view.find_recalling_group(guest.sid, target):
+        problem = f"{group} keeps {guest.title} on other nodes than {target}"
+        return about(guest, [Finding("node", problem, "Change the group first")])
+    return []
 
 
 def _refuse_lost_backups(migration: Migration) -> list[Finding]:

@@ -226,6 +226,28 @@ def test_groups_place_containers_on_release_8(api):
     assert_in_service(api)
 
 
+@pytest.mark.parametrize(
+    ("group", "is_refused"),
+    [
+        ("nodes pve1\n\trestricted 1\n\tnofailback 1", True),
+        ("nodes pve1", True),
+        ("nodes pve1:2,pve3:1", True),
+        ("nodes pve1\n\tnofailback 1", False),
+        ("nodes pve1,pve3\n\trestricted 1", False),
+    ],
+)
+def test_a_migration_that_a_group_would_revert_is_refused(api, monkeypatch, group, is_refused):
+    """The preconditions of Proxmox VE 8 know nothing of HA."""
+    monkeypatch.setattr(played, "blocked", lambda *_: {})
+    version = api.root / "usr/share/pve-standin/version.json"
+    version.write_text(version.read_text().replace("9.2", "8.4"))
+    api.write("ha/resources.cfg", "vm: 110\n\tgroup front\n")
+    api.write("ha/groups.cfg", f"group: front\n\t{group}\n")
+    result = migrate(api, {"vmid": 110, "node": "pve3"})
+    assert ("the HA group front keeps" in result.get("msg", ""), api.writes == []) == (is_refused, is_refused)
+    assert node_of(110) == ("pve1" if is_refused else "pve3")
+
+
 def test_a_negative_node_affinity_avoids_its_nodes():
     rule = Rule.read("", {"resources": "vm:110", "nodes": "pve2", "affinity": "negative"})
     assert (rule.best(["pve2", "pve3"]), rule.best(["pve2"])) == ({"pve3"}, {"pve2"})
