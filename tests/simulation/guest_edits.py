@@ -404,6 +404,9 @@ class GuestAuthor(Author):
             return [snippet, *_change(guest, cicustom="vendor=local:snippets/agent.yml")]
         return [set_item("pve_guest_images", **_IMAGES[2], storage="local"), *_change(guest, iso="local:iso/tools.iso")]
 
+    def insert_disc(self):
+        return _change(self.guest(), iso=ISO)
+
     def remove_file(self):
         """A guest that uses the file keeps it in its configuration, even if its item no longer names it."""
         files = [(variable, item) for variable, key, item in list_items(self.variables) if key[0] == "file"]

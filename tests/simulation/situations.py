@@ -80,6 +80,7 @@ SITUATIONS = (
     "&drain:interrupt+other_lrms&migrate:restart+ha_error&shut_down+ha_error&migrate:elsewhere",
     "ha container shared -> drain:keep&drain:default edit:pin_here migrate:restart&drain:interrupt draft:drop_pin",
     "ha vm shared -> change_by_hand:insert_disc edit:pin_elsewhere change_by_hand:eject_disc",
+    "ha vm shared -> draft:insert_disc edit:pin_elsewhere",
     "ha vm replicated -> hour edit:pin_elsewhere draft:drop_pin",
     # backup jobs
     "-> migrate:restart+bound_job edit:keep_last edit:keep_monthly change_by_hand:keep_yearly edit:keep_last"
