@@ -199,9 +199,15 @@ class HaView(NodeView):
 
         Proxmox VE 8 accepts such a migration (select_service_node in PVE/HA/Manager.pm).
         """
-        if self.api.client.version[0] >= 9 or not self.find_ha_status() or self.get_requested_state(sid) != "started":
+        try:
+            group = self.get_ha_group(sid)
+        except ApiError as error:
+            if error.status != 403:
+                raise
             return ""
-        has_failback = not get_switch(self.get_ha_group(sid), "nofailback")
+        if not group or self.get_requested_state(sid) != "started":
+            return ""
+        has_failback = not get_switch(group, "nofailback")
         available = set(self.online_nodes) - self.ha_status.in_maintenance
         for rule in self.ha_rules:
             if sid in rule.guests and not rule.is_pin and node not in rule.best(available if has_failback else [node]):
