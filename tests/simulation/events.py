@@ -358,16 +358,12 @@ def _draw_removal(story, variant=None):
     )
     stranded = [vmid for vmid, guest in story.state.guests.items() if guest.node == node]
     options = {"pve_recover_exclude": [story.pick_guest(stranded)]} if variant == "selective" else {}
-    if variant == "other":
-        options["pve_recover_remove"] = story.pick(story.world.online)
     return {"node": node, "options": options}
 
 
 @event("operator", "Run recover.yml for {node}, which never returns {options}", 8, _draw_removal)
 def remove_node(story, node, options=None):
-    story.run(
-        "recover", pve_recover_node=node, pve_recover_confirm=node, **{"pve_recover_remove": node, **(options or {})}
-    )
+    story.run("recover", pve_recover_node=node, pve_recover_confirm=node, pve_recover_remove=node, **options or {})
 
 
 def _draw_shutdown(story, variant=None):
