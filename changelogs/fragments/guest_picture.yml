@@ -17,6 +17,7 @@ bugfixes:
   - vm, container - a mistyped value, a slot that does not exist and a key that a disk's bus lacks are refused before any change.
   - vm - a CPU type that the node does not know is refused before any change.
   - vm, container - a missing image, or a storage without the content type, is also refused for an existing guest.
+  - A rebuild is no longer refused if the guest's replication job has its first run at that moment.
   - vm - a volume as the source of a disk is refused. The run used to attach it, and then failed.
   - >-
     A start on a node that lacks the guest's storage, volume, bridge, mapping or snippet is an x in the plan, and is refused

@@ -189,26 +189,68 @@
         - {variable: pve_ha_placement, set: {name: pin1, how: pin, guests: ['vm:101'], nodes: [pve3]}}
     - {do: plan}
     - {do: apply}
+
 - name: A rebuild with a mistyped ostype
   events:
-    - {do: edit, commit: false, edits: [{variable: pve_guests, set: {vmid: 101, name: app101, kind: container, node: pve1, storage: nas, image: 'local:vztmpl/debian.tar.zst'}}]}
+    - do: edit
+      commit: false
+      edits:
+        - variable: pve_guests
+          set: {vmid: 101, name: app101, kind: container, node: pve1, storage: nas, image: 'local:vztmpl/debian.tar.zst'}
     - {do: apply}
     - {do: hour}
-    - {do: edit, commit: false, edits: [{variable: pve_guests, set: {vmid: 101, ostype: l62, rebuild: '2027-01-15 08:50:00'}}, {variable: pve_guest_rebuild, value: [101 app101]}]}
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, ostype: l62, rebuild: '2027-01-15 08:50:00'}}
+        - {variable: pve_guest_rebuild, value: [101 app101]}
     - {do: plan}
     - {do: apply}
+
 - name: A stale lock that is not that of a backup
   events:
-    - {do: edit, commit: false, edits: [{variable: pve_guests, set: {vmid: 101, name: app101, kind: vm, node: pve1, storage: nas}}]}
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, name: app101, kind: vm, node: pve1, storage: nas}}
     - {do: apply}
     - {do: leave_lock, vmid: '101', lock: snapshot}
-    - {do: edit, commit: false, edits: [{variable: pve_guests, set: {vmid: 101, memory: 1024}}]}
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, memory: 1024}}
     - {do: plan}
     - {do: apply}
+
 - name: A VM attaches an existing volume with source
   events:
-    - {do: edit, commit: false, edits: [{variable: pve_guests, set: {vmid: 102, name: app102, kind: vm, node: pve1, storage: nas}}, {variable: pve_guests, set: {vmid: 101, name: app101, kind: vm, node: pve1, storage: tank, disk: 2G, image: 'local:import/debian.qcow2'}}]}
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 102, name: app102, kind: vm, node: pve1, storage: nas}}
+        - variable: pve_guests
+          set: {vmid: 101, name: app101, kind: vm, node: pve1, storage: tank, disk: 2G, image: 'local:import/debian.qcow2'}
     - {do: apply}
-    - {do: edit, commit: false, edits: [{variable: pve_guests, set: {vmid: 101, disks: {scsi5: {source: 'nas:102/vm-102-disk-0.qcow2'}}}}]}
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, disks: {scsi5: {source: 'nas:102/vm-102-disk-0.qcow2'}}}}
+    - {do: plan}
+    - {do: apply}
+
+- name: A rebuild while the first replication is due
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - variable: pve_guests
+          set: {vmid: 101, name: app101, kind: vm, node: pve1, storage: tank, disk: 2G, image: 'local:import/debian.qcow2'}
+        - {variable: pve_datacenter_replication_jobs, set: {id: 101-0, type: local, target: pve2}}
+    - {do: apply}
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_guests, set: {vmid: 101, rebuild: '2027-01-15 08:00:30'}}
+        - {variable: pve_guest_rebuild, value: [101 app101]}
     - {do: plan}
     - {do: apply}

@@ -173,6 +173,10 @@ class Client:
         """
         self._answers = {} if answers is None else answers
 
+    def forget_answers(self) -> None:
+        if self._answers:
+            self._answers.clear()
+
     @contextlib.contextmanager
     def limited_to(self, seconds: float) -> Iterator[None]:
         """Shorten the time for each call and its repetitions."""

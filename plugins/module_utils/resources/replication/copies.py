@@ -112,12 +112,21 @@ def survey(api: Api, node: str, jobs: Collection[Job], originals: Collection[str
         elif job.running and not job.failures:
             # a first run has not created all of them yet
             yield Replica(job, expected)
-        elif found and not job.synced:
+        elif found and not job.synced and not _has_just_begun(view, node, job):
             yield Replica(
                 job, found, f"it may belong to an earlier guest: job {job.id} has never succeeded", unique=True
             )
         else:
             yield Replica(job, found)
+
+
+def _has_just_begun(view: ClusterView, node: str, job: Job) -> bool:
+    """Its first run may have created the volumes between the answers about the job and about its target."""
+    view.api.client.forget_answers()
+    for now in view.fresh().list_job_states(node, job.vmid):
+        if now.id == job.id:
+            return bool(now.synced or (now.running and not now.failures))
+    return False
 
 
 def list_replicas(api: Api, guest: Guest) -> list[Replica]:

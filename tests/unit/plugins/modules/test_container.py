@@ -95,7 +95,10 @@ def test_volumes_grow_and_never_shrink(api: StandIn) -> None:
         ("PUT", resize, {"disk": "mp0", "size": "20G"}),
     ]
     message = refused(api, {"vmid": "120", "mounts": {"mp0": {"size": "5G"}}})
-    assert message == "config[120].mounts.mp0.size: cannot shrink from 20G to 5G. Nothing was changed."
+    assert (
+        message
+        == "config[120].mounts.mp0.size: cannot shrink from 20G to 5G. Set it to 20G or more. Nothing was changed."
+    )
 
 
 def test_only_what_is_written_is_managed(api: StandIn) -> None:

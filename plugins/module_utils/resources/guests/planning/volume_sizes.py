@@ -49,7 +49,9 @@ def complete_existing_volume(kind: GuestKind, slot: str, keys: Keys, existing: K
         if is_rounded(old.size, size) or (view and _has_room(kind, old, size, view)):
             keys["size"] = old.size
         elif number_of_bytes(size) < number_of_bytes(old.size):
-            raise Invalid(f"cannot shrink from {old.size} to {size}", path=f"{old.option}.size")
+            raise Invalid(
+                f"cannot shrink from {old.size} to {size}", f"Set it to {old.size} or more", f"{old.option}.size"
+            )
     if kind is CONTAINER and get_text(keys, "size") != old.size:
         _round_to_mebibytes(keys)
 
