@@ -16,7 +16,7 @@ bugfixes:
   - The plan fails for a change or a clone of a guest with a lock that no task holds, and for a change of a hibernated VM.
   - vm, container - a mistyped value, a slot that does not exist and a key that a disk's bus lacks are refused before any change.
   - vm - a CPU type that the node does not know is refused before any change.
-  - vm, container - a missing image, or a storage without the content type, is also refused for an existing guest.
+  - vm, container - a storage without the content type is refused, and so is a missing image for an existing guest.
   - A rebuild is no longer refused if the guest's replication job has its first run at that moment.
   - vm - a volume as the source of a disk is refused. The run used to attach it, and then failed.
   - >-

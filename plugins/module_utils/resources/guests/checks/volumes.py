@@ -53,8 +53,7 @@ def _check_new_volume(plan: GuestPlan, view: ClusterView, disk: Disk) -> Iterato
     if disk.source and not disk.is_path:
         hint = "Use source for a device of the node, storage for a new volume, or import_from for a copy"
         yield Finding("source", "existing volumes cannot be attached", hint if plan.kind is VM else "")
-    # the choice of its node checks this for an empty guest
-    if disk.storage and not plan.starts_empty:
+    if disk.storage:
         yield from _check_content_type(plan, view, disk)
     if plan.kind is CONTAINER and is_unlimited(disk) and view.get_settled_storage(disk.storage).needs_size:
         yield Finding("size", f"{view.get_storage(disk.storage).title} has no volumes without a size limit")

@@ -338,6 +338,7 @@ def test_existing_guest_is_checked_for_the_images_that_it_gets():
 def test_added_volume_needs_the_content_type():
     plan = update({}, {"mounts": {"mp0": {"storage": "nas", "mp": "/srv"}}}, CONTAINER)
     assert [one.problem for one in volumes.check_volumes(plan, VIEW)] == ["nas does not have the content type rootdir"]
+    assert list(volumes.check_volumes(new(kind=CONTAINER, rootfs={"storage": "nas"}), VIEW))
 
 
 def test_source_of_a_disk_is_no_volume():
