@@ -31,6 +31,7 @@ class OnGuests(Operation):
 
     def converge(self, module: AnsibleModule) -> Result:
         with contextlib.closing(Api(self.connect(module))) as api:
+            api.host = module.params["api_host"]
             if api.installed:
                 return self.work(module, api)
             if not module.check_mode:

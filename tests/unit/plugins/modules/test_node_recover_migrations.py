@@ -12,11 +12,13 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import chec
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import converge as gate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_maintenance import NodeMaintenance
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import DatacenterOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaGroup, HaResource, HaRule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view import answers
 from pvestandin import maintenance
 
 from .lost_node import LossSite, fixture_site  # noqa: F401
@@ -73,14 +75,29 @@ def test_drain_shuts_the_guest_down_if_it_may(site):
     assert (site.node_of(101), site.runs(101)) == ("pve1", False) and COMMAND in " ".join(result["warnings"])
 
 
-def test_run_from_outside_the_cluster_refuses_too(site):
+def test_run_from_outside_the_cluster_refuses_too(site, monkeypatch, tmp_path):
     recover_and_boot(site)
     remote = {"api_host": "pve.example.org", "api_token_id": "root@pam!admin", "api_token_secret": "unused"}
-    assert COMMAND in migrate(site, **remote)["msg"] and site.writes == []
+    with monkeypatch.context() as outside:
+        outside.setattr(answers, "Machine", lambda: Machine(tmp_path / "controller"))
+        message = migrate(site, **remote)["msg"]
+    assert "would overwrite volumes there" in message and COMMAND in message and site.writes == []
     site.recover()
     site.schedule()
     site.call("PUT", "/cluster/replication/101-0", disable=1)
     assert migrate(site, **remote).get("msg") is None and site.node_of(101) == "pve3"
+
+
+def test_vm_does_not_migrate_while_its_job_deletes_the_volumes_on_the_target(site, monkeypatch):
+    def send(method, path, params, timeout):
+        answer = real_send(method, path, params, timeout)
+        return [row | {"remove_job": "full"} for row in answer] if path.endswith("/replication") else answer
+
+    site.add_vm(101, "web", "tank", node="pve1")
+    site.replicate("101-0", "pve3")
+    real_send = site.send
+    monkeypatch.setattr(site, "send", send)
+    assert "replication job 101-0 to pve3 is being removed" in migrate(site)["msg"] and site.writes == []
 
 
 def test_job_that_is_still_paused_is_not_run(site):
