@@ -13,6 +13,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import node_files
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.apply import update
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.slots import merged, read_size
@@ -372,4 +374,19 @@ def test_no_further_step_of_an_update_without_a_controller(api, change, lose_con
     lose_controller_after(update, "_write_settings")
     assert "no longer connected" in api.module(Container, config=[{"vmid": "120", "restart": True, **change}])["msg"]
     assert not [path for _method, path, _given in calls(api) if "/status/" in path]
+    assert "sys_time" not in api.read("nodes/pve1/lxc/120.conf")
+
+
+def test_no_line_is_written_while_a_task_has_locked_the_container(api, monkeypatch):
+    def lock_afterwards(*arguments, **options):
+        answer = write_settings(*arguments, **options)
+        api.write("nodes/pve1/lxc/120.conf", "lock: snapshot\n" + api.read("nodes/pve1/lxc/120.conf"))
+        return answer
+
+    run(api, DNS)
+    write_settings = update._write_settings
+    monkeypatch.setattr(node_files, "Machine", lambda: Machine(api.root))
+    monkeypatch.setattr(update, "_write_settings", lock_afterwards)
+    result = api.module(Container, config=[{"vmid": "120", "lxc": ["lxc.cap.drop: sys_time"]}])
+    assert "the container is locked (snapshot)" in result["msg"]
     assert "sys_time" not in api.read("nodes/pve1/lxc/120.conf")

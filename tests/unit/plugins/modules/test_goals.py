@@ -8,9 +8,11 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import drain
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import release
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_maintenance import NodeMaintenance
+from pvestandin import maintenance
 from pvestandin.storage import records
 
 from .lost_node import fixture_site  # noqa: F401
+from .test_node_recover_return import manage
 
 
 def after(monkeypatch, owner, method, event):
@@ -93,3 +95,18 @@ def test_end_of_a_maintenance_fails_if_a_guest_is_not_back(site, monkeypatch):
     assert maintain(site)["changed"]
     monkeypatch.setattr(drain.Return, "_bring", lambda *_arguments: None)
     assert "has not ended: VM 101 web is not back" in maintain(site, state="absent")["msg"]
+
+
+def test_drain_fails_if_ha_has_left_the_maintenance_at_its_end(site, monkeypatch):
+    def ask(_manager, verb):
+        maintenance.ask(verb, "pve1")
+
+    def end_maintenance():
+        maintenance.ask("disable", "pve1")
+        site.rounds(3)
+
+    site.add_vm(101, "web", "nas", node="pve2")
+    manage(site, 101)
+    monkeypatch.setattr(drain.HaMaintenance, "ask", ask)
+    after(monkeypatch, drain.Drain, "_until_gone", end_maintenance)
+    assert "pve1 has left the maintenance mode of the HA manager" in maintain(site)["msg"]

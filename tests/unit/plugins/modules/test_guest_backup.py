@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import units
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Invalid
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_backup import GuestBackup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
@@ -186,3 +187,30 @@ def test_drill_and_restore_take_plain_vmids(site):
 def test_no_backup_begins_without_a_controller(site, lose_controller):
     lose_controller()
     assert "no longer connected" in site.backup(110, max_age="1h")["msg"] and site.writes == []
+
+
+def test_no_empty_successor_while_the_backup_cannot_be_protected(site, monkeypatch):
+    def send(method, path, params, timeout):
+        if "protected" in params:
+            raise ApiError(500, method, path, "read-only file system")
+        return real_send(method, path, params, timeout)
+
+    site.saved(110)
+    site.lose(110)
+    real_send = site.send
+    monkeypatch.setattr(site, "send", send)
+    config = [{"vmid": 110, "name": "web", "node": "pve1"}]
+    result = site.module(VirtualMachine, config=config, protect_backups=True, ignore_backups=[110])
+    assert "cannot be protected: read-only file system" in result["msg"]
+    assert (site.writes, 110 in site.guests()) == ([], False)
+
+
+def test_task_that_leaves_no_backup_is_no_success(site, monkeypatch):
+    def send(method, path, params, timeout):
+        """As for a guest that has just left the node, the task ends well without it."""
+        return real_send(method, path, {**params, "vmid": "120"} if path.endswith("/vzdump") else params, timeout)
+
+    site.saved(110, days=2)
+    real_send = site.send
+    monkeypatch.setattr(site, "send", send)
+    assert "backup has no new backup" in site.backup(110)["msg"]

@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups.saved import Saved
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores import drill
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.isolation import isolated
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view.cluster import HOME_TAG
 from ansible_collections.baremetal.proxmox.plugins.modules import usage_info
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import judged
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import (
@@ -50,6 +51,12 @@ def test_vm_boots_and_its_copy_is_removed(site):
     assert (result["changes"], result["diff"]) == (predicted["changes"], predicted["diff"])
     assert (result["drills"][0]["booted"], result["drills"][0]["error"], state(site)) == (True, None, before)
     assert not site.drill(110, max_age="1d")["changed"]
+
+
+def test_no_copy_starts_on_a_node_in_maintenance(site):
+    site.saved(110)
+    site.call("PUT", "/nodes/pve1/qemu/110/config", tags=f"{HOME_TAG}pve1")
+    assert "End the maintenance first" in site.drill(110)["msg"] and site.writes == []
 
 
 def test_container_runs_its_check_without_a_shell(site):

@@ -113,6 +113,20 @@ def test_all_obstacles_are_told_before_anything_moves(api: StandIn) -> None:
     ]
 
 
+def test_running_vm_with_a_mapped_device_is_refused(api):
+    api.write("mapping/usb.cfg", "stick\n\tmap id=1234:5678,node=pve1\n\tmap id=1234:5678,node=pve2\n")
+    api.call("POST", "/nodes/pve1/qemu/110/status/start")
+    api.write("nodes/pve1/qemu-server/110.conf", FILES["nodes/pve1/qemu-server/110.conf"] + "usb0: mapping=stick\n")
+    assert "usb0 of VM 110 web cannot be migrated live" in migrate(api, {"vmid": 110, "node": "pve2"})["msg"]
+    assert api.writes == []
+
+
+def test_guest_of_ha_does_not_move_to_another_storage_than_the_wanted_one(api):
+    api.write("ha/resources.cfg", "vm: 110\n\tstate started\n")
+    result = migrate(api, {"vmid": 110, "node": "pve2", "storage": "local"})
+    assert "the HA manager cannot change the storage of a guest" in result["msg"] and api.writes == []
+
+
 def test_a_node_is_emptied(api: StandIn, monkeypatch: Any) -> None:
     """Also of what does not run. Guests that cannot go anywhere stop it before the first one moves."""
     refused = migrate(api, all_of="pve1")

@@ -343,6 +343,13 @@ def test_migration_of_a_guest_that_the_same_run_creates_and_replicates(rack):
     assert_refused(rack, "is replicated to pve2, and can only be migrated there", first, ha("pin", "pve1"))
 
 
+def test_migration_of_a_running_vm_with_a_shared_directory(rack):
+    rack.write("mapping/directory.cfg", "media\n" + "".join(f"\tmap node={node},path=/nas\n" for node in rack.nodes))
+    rack.add_vm(101, "web", "nas", virtiofs0="media")
+    larger = {"vmid": 101, "disks": {"scsi1": {"storage": "nas", "size": "1G"}}}
+    assert_refused(rack, "cannot be migrated live", {"vm": [larger]}, ha("pin", "pve1"))
+
+
 def test_migration_of_a_guest_whose_obstacle_the_same_run_removes(rack):
     rack.put("pve3", "var/lib/vz/template/iso/debian.iso")
     rack.add_vm(101, "web", "nas", ide2="local:iso/debian.iso,media=cdrom")

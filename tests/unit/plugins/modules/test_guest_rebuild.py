@@ -13,6 +13,7 @@ import time
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recorder, store
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Origin
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.checks import values
@@ -41,6 +42,7 @@ dir: far
 \tnodes pve1
 """
 FILES = ("import/one.raw", "import/two.raw", "import/erp.ova", "template/iso/setup.iso", "template/cache/os.tar.zst")
+KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA admin"
 ASKED = "2024-03-01 12:00"
 FIREWALL = "[OPTIONS]\nenable: 1\n\n[RULES]\nIN SSH(ACCEPT) # by hand\n"
 BASE = {"name": "base", "kind": "vm", "vmid": 800, "template": True, "image": "local:import/one.raw", "disk": "2G"}
@@ -603,3 +605,63 @@ def test_old_guest_stays_if_the_controller_goes_during_the_wait_for_a_backup(sit
     monkeypatch.setattr(steps, "await_backup", lambda *_: monkeypatch.setattr(reader, "abandoned", lambda: True))
     assert "Ansible is no longer connected" in site.attempt(asked(VM))["msg"]
     assert (site.writes, site.kept()) == ([], before)
+
+
+def assert_old_guest_stays(site, result, message):
+    assert message in result["msg"]
+    assert (site.snapshots(), site.runs(310)) == (["monday"], True)
+
+
+def test_old_guest_stays_while_the_source_of_its_clone_is_locked(site):
+    site.in_service(WAYS["clone"])
+    site.call("PUT", "/nodes/pve2/qemu/800/config", lock="migrate")
+    assert_old_guest_stays(site, site.attempt(asked(WAYS["clone"])), "its source is locked (migrate)")
+    assert site.writes == []
+
+
+def test_old_guest_stays_while_the_source_of_its_clone_is_offline(site):
+    site.converge(BASE | {"node": "pve2"})
+    old_guest(site, VM)
+    site.set_offline("pve2")
+    result = site.attempt(asked(WAYS["clone"], node="pve1"))
+    assert "its source is on the node pve2, which is offline" in result["msg"] and site.writes == []
+
+
+@pytest.mark.parametrize(
+    ("call", "keys", "reason", "message"),
+    [
+        ("GET two.raw", {"image": "local:import/two.raw"}, "bad header", "cannot read local:import/two.raw on pve2"),
+        ("PUT config", {"sshkeys": [KEY]}, "SSH public key validation error", "Proxmox rejects one of these keys"),
+    ],
+    ids=["image", "key"],
+)
+def test_old_guest_stays_if_proxmox_rejects_a_part_of_the_new_one(site, monkeypatch, call, keys, reason, message):
+    def send(method, path, params, timeout):
+        if f"{method} {path.rpartition('/')[2]}" == call:
+            raise ApiError(500, method, path, reason)
+        return real_send(method, path, params, timeout)
+
+    site.in_service(VM)
+    real_send = site.send
+    monkeypatch.setattr(site, "send", send)
+    assert_old_guest_stays(site, site.attempt(asked(VM, **keys)), message)
+    assert site.writes == []
+
+
+def test_damaged_journal_stops_an_unfinished_rebuild(site):
+    interrupted(site, 8)
+    site.write("priv/baremetal-proxmox-rebuilds/310.json", '{"name": "shop"}')
+    assert "310.json is damaged" in site.attempt(asked(VM))["msg"] and site.writes == []
+
+
+def test_half_built_guest_is_not_put_into_service(site, monkeypatch):
+    def finish_after_a_dead_task(*arguments):
+        site.call("PUT", "/nodes/pve2/qemu/310/config", lock="clone")
+        return finish(*arguments)
+
+    site.in_service(VM)
+    finish = steps.finish_new_guest
+    monkeypatch.setattr(steps, "finish_new_guest", finish_after_a_dead_task)
+    assert "a task has died, and left it locked (clone)" in site.attempt(asked(VM))["msg"]
+    assert not site.runs(310) and site.call("GET", "/cluster/ha/resources") == []
+    assert (site.pve / "priv/baremetal-proxmox-rebuilds/310.json").exists()

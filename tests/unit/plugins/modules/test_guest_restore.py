@@ -511,3 +511,45 @@ def test_guest_is_not_replaced_if_the_controller_goes_during_the_trial(site, mon
     assert "Ansible is no longer connected" in site.restore(110, **REPLACE)["msg"]
     assert [call[:2] for call in site.writes] == [("POST", "/nodes/pve1/qemu"), ("DELETE", "/nodes/pve1/qemu/9000000")]
     assert (site.disk(110).read_bytes(), site.journal().restores) == (b"later", {})
+
+
+def describe_backup(site, monkeypatch, volume, **details):
+    """What only a backup server says about a backup."""
+
+    def send(method, path, params, timeout):
+        answer = real_send(method, path, params, timeout)
+        if path.endswith("/backup/content"):
+            return [row | details if row["volid"] == volume else row for row in answer]
+        return answer
+
+    real_send = site.send
+    monkeypatch.setattr(site, "send", send)
+
+
+def test_guest_is_not_replaced_by_a_backup_that_failed_its_verification(site, monkeypatch):
+    older, latest = site.saved(110, days=2), site.saved(110, days=1)
+    describe_backup(site, monkeypatch, latest, verification={"state": "failed"})
+    message = site.restore(110, **REPLACE)["msg"]
+    assert f"it has failed its verification. For the one before it, set backup: {older}" in message
+    assert (site.writes, site.holds(110)) == ([], True)
+
+
+def test_guest_is_not_replaced_by_a_backup_without_its_key(site, monkeypatch):
+    describe_backup(site, monkeypatch, site.saved(110), encrypted="1")
+    assert "it is encrypted, and the storage backup has no key" in site.restore(110, **REPLACE)["msg"]
+    assert (site.writes, site.holds(110)) == ([], True)
+
+
+def test_guest_is_not_replaced_on_a_node_that_cannot_read_the_backup(site):
+    site.saved(110)
+    site.write("storage.cfg", site.read("storage.cfg").replace("content backup\n", "content backup\n\tnodes pve2\n"))
+    assert "pve1 cannot read the backup of" in site.restore(110, **REPLACE)["msg"]
+    assert (site.writes, site.holds(110)) == ([], True)
+
+
+def test_name_of_two_guests_replaces_neither(site):
+    site.call("PUT", "/nodes/pve1/lxc/120/config", hostname="web")
+    site.saved(110)
+    site.saved(120)
+    result = site.restore({"name": "web"}, allow_replace=["110 web", "120 web"])
+    assert "the guests 110, 120 have this name" in result["msg"] and site.writes == []

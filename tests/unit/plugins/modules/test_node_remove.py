@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, NotInstalled
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import answers, removal, signs_of_life
@@ -387,3 +388,21 @@ def test_no_node_is_removed_without_a_controller(api, lose_controller_after):
     lose_controller_after(Removal, "findings")
     assert "no longer connected" in run(api, recover=[130])["msg"]
     assert api.writes == [] and api.read("nodes/pve3/qemu-server/130.conf")
+
+
+@pytest.mark.parametrize(
+    ("error", "text"),
+    [
+        (NotInstalled("rbd"), "rbd is not installed, so nothing tells whether vms:vm-130-disk-0 is in use"),
+        (CliError(["rbd"], 110, stderr="timed out"), "rbd cannot tell whether vms:vm-130-disk-0 is in use: timed out"),
+    ],
+)
+def test_guest_is_not_recovered_while_its_image_may_be_open(api, monkeypatch, error, text):
+    def fail(*_arguments, **_options):
+        raise error
+
+    api.write("storage.cfg", "rbd: vms\n\tpool vms\n\tcontent images\n")
+    api.write("nodes/pve3/qemu-server/130.conf", "name: shop\nscsi0: vms:vm-130-disk-0,size=8G\n", volumes=False)
+    monkeypatch.setattr(flow.Machine().cli, "run", fail)
+    assert text in run(api, recover=[130])["msg"]
+    assert api.writes == [] and (api.pve / "nodes/pve3/qemu-server/130.conf").exists()

@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import NotInstalled
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import release, upgrade
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.modules import node_upgrade as module
@@ -185,6 +186,19 @@ class TestNextRelease:
         assert named == "[Match]\nMACAddress=bc:24:11:00:00:01\nType=ether\n\n[Link]\nName=enp5s0\n"
         again = run(old, monkeypatch, Call(DPKG), Call(UPDATE), Call(SIMULATE), release="trixie")
         assert again["changed"] is False
+
+    def test_check_that_breaks_off_ends_it(self, old, monkeypatch):
+        check = Call("pve8to9 --full", stdout="PASS: all packages up-to-date\n")
+        assert "pve8to9 has not finished" in run(old, monkeypatch, *self.calls(check), release="trixie")["msg"]
+        assert old.read("/etc/apt/sources.list") == self.LINES
+
+    def test_missing_check_ends_it(self, old, monkeypatch):
+        def miss():
+            raise NotInstalled("pve8to9 is not installed.")
+
+        check = Call("pve8to9 --full", effect=miss)
+        assert "8.4.14 has no pve8to9" in run(old, monkeypatch, *self.calls(check), release="trixie")["msg"]
+        assert old.read("/etc/apt/sources.list") == self.LINES
 
     def test_failures_of_the_check_end_it(self, old: Machine, monkeypatch: Any) -> None:
         output = (

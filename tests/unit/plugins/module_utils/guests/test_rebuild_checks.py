@@ -65,6 +65,15 @@ def test_new_guest_needs_a_source():
     assert said(guards.check_source(rebuild(clone=900))) == ""
 
 
+def test_guest_is_not_rebuilt_from_itself():
+    assert "would destroy its own source" in said(guards.check_source(rebuild(clone=100)))
+
+
+def test_guest_is_not_destroyed_if_its_vmid_cannot_be_used_again(monkeypatch):
+    monkeypatch.setattr(guards.NewVmids, "read", lambda _view: guards.NewVmids(unique=True))
+    assert "does not allow a VMID that was used before" in said(guards.check_dependents(rebuild(), VIEW, [], []))
+
+
 def test_linked_clones_have_to_be_rebuilt_too():
     template = replace(rebuild(), clones=["101"])
     assert "has linked clones: 101" in said(guards.check_dependents(template, VIEW, [], []))
