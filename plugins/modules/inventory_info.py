@@ -134,6 +134,7 @@ def opened(module: AnsibleModule, product: Product, ceph: Ceph | None = None) ->
     api = Api(connect(module, product), ceph)
     api.only_compares = True
     api.user = asking(module.params)
+    api.host = module.params["api_host"]
     try:
         yield api
     finally:

@@ -20,6 +20,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection i
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import ceph as gather_ceph
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import dns
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.snapshot import Snapshot
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha import placement
@@ -147,6 +149,14 @@ def test_an_empty_cluster_has_nothing_to_say(cluster: Cluster) -> None:
 
 
 @pytest.mark.slow
+def test_remote_run_takes_no_setting_from_the_files_of_the_controller(cluster, tmp_path, monkeypatch):
+    (tmp_path / "controller/etc").mkdir(parents=True)
+    (tmp_path / "controller/etc/resolv.conf").write_text("search office.example home.example\n")
+    (cluster.api.root / "etc/resolv.conf").write_text("search rack.example\nnameserver 192.0.2.2\n")
+    monkeypatch.setattr(dns, "Machine", lambda: Machine(tmp_path / "controller"))
+    assert cluster.gathered()["host"][dns.NodeDns.variable] == {"search": ["rack.example"], "servers": ["192.0.2.2"]}
+
+
 def test_there_and_back(cluster: Cluster, port: int, tmp_path: Path) -> None:
     wanted = rich_cluster.of(cluster.release, port)
     assert cluster.converge(wanted)
