@@ -12,12 +12,15 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import node_files
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.apply import update
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.slots import merged, read_size
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import FILES, TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 
@@ -390,3 +393,20 @@ def test_no_line_is_written_while_a_task_has_locked_the_container(api, monkeypat
     result = api.module(Container, config=[{"vmid": "120", "lxc": ["lxc.cap.drop: sys_time"]}])
     assert "the container is locked (snapshot)" in result["msg"]
     assert "sys_time" not in api.read("nodes/pve1/lxc/120.conf")
+
+
+def test_remote_run_writes_no_line(api):
+    run(api, DNS)
+    remote = {"api_host": "pve.example.org", "api_token_id": "root@pam!x", "api_token_secret": "unused"}
+    item = {"vmid": "120", "memory": 256, "lxc": ["lxc.cap.drop: sys_time"]}
+    assert "lxc: the API has no access to this file" in refused(api, item, **remote)
+
+
+def test_remote_run_touches_no_file_of_its_own_machine(api, monkeypatch):
+    """That may be a node of another cluster."""
+    monkeypatch.setattr(node_files, "Machine", lambda: Machine(api.root))
+    connection = Api(FakeClient(api))
+    connection.host = "pve.example.org"
+    with pytest.raises(InputError, match="the API has no access to this file"):
+        node_files.NodeFiles(connection).write("pve1", "/var/lib/vz/user.yml", "text", executable=False)
+    assert not (api.root / "var/lib/vz/user.yml").exists()

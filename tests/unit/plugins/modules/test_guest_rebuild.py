@@ -613,9 +613,12 @@ def assert_old_guest_stays(site, result, message):
 
 
 def test_old_guest_stays_while_the_source_of_its_clone_is_locked(site):
-    site.in_service(WAYS["clone"])
-    site.call("PUT", "/nodes/pve2/qemu/800/config", lock="migrate")
-    assert_old_guest_stays(site, site.attempt(asked(WAYS["clone"])), "its source is locked (migrate)")
+    """A new guest would only wait for the task."""
+    site.converge(BASE | {"template": False, "running": False})
+    site.in_service(VM)
+    entry = asked(WAYS["clone"], full=True)
+    result = site.during(lambda: site.attempt(entry), "POST", "/nodes/pve2/qemu/800/snapshot", snapname="now")
+    assert_old_guest_stays(site, result, "its source is locked (snapshot)")
     assert site.writes == []
 
 

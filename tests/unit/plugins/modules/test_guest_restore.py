@@ -553,3 +553,16 @@ def test_name_of_two_guests_replaces_neither(site):
     site.saved(120)
     result = site.restore({"name": "web"}, allow_replace=["110 web", "120 web"])
     assert "the guests 110, 120 have this name" in result["msg"] and site.writes == []
+
+
+def test_container_is_not_replaced_by_a_backup_without_a_root_volume(site, monkeypatch):
+    def send(method, path, params, timeout):
+        answer = real_send(method, path, params, timeout)
+        is_config = path.endswith("/extractconfig")
+        return answer.replace("guests:120/vm-120-disk-0.raw", "/srv/root") if is_config else answer
+
+    site.saved(120)
+    real_send = site.send
+    monkeypatch.setattr(site, "send", send)
+    message = site.restore(120, allow_replace=["120 dns"])["msg"]
+    assert "its root file system was no volume of a storage" in message and site.writes == []

@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access import tokens
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.tokens import Token
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import records
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
@@ -199,6 +200,16 @@ def test_a_lost_answer_is_a_lost_secret(api: StandIn, monkeypatch: Any, file: Pa
     assert secret(api) != lost[0]
     assert (file.read_text().strip() if in_file else result["secrets"][TOKEN]) == secret(api)
     assert [method for method, *_rest in api.writes] == ["POST", "DELETE", "POST"]
+
+
+def test_old_secret_stays_valid_if_the_new_one_has_no_place(made, monkeypatch, file):
+    def refuse(*_arguments):
+        raise OSError(30, "Read-only file system")
+
+    monkeypatch.setattr(tokens, "draft", refuse)
+    result = made.module(Token, config=[{"tokenid": TOKEN, "secret_file": str(file), "regenerate": "always"}])
+    assert f"cannot write {file}: Read-only file system" in result["msg"]
+    assert (made.writes, secret(made)) == ([], "0-0")
 
 
 def test_a_file_that_cannot_be_written(api: StandIn, monkeypatch: Any, file: Path) -> None:
