@@ -338,6 +338,7 @@ class Batch:
         client = self.connections.client(runners(["ha_rule"])["ha_rule"])
         expansion: type[shipped.Expansion] = _imported(HA_EXPANSION)
         api = Api(client)
+        api.host = self.connections.module.params["api_host"]
         api.planned, api.forecast, api.memory = self.planned, self.connections.forecast, self.connections.memory
         api.forecast.is_recovering = given["recovering"]
         found = expansion.of({**given, "excludes": excludes}, api)

@@ -174,12 +174,17 @@ RULES = [{"type": "in", "action": "ACCEPT", "dport": str(port)} for port in rang
         (
             RULES,
             [*RULES[:9], {**RULES[9], "action": "DROP"}, *RULES[10:]],
-            ["- in ACCEPT, dport 8009", "+ in DROP, dport 8009"],
+            [
+                "- in ACCEPT, dport 8009",
+                "+ in DROP, dport 8009",
+                "after: in ACCEPT, dport 8008",
+                "before: in ACCEPT, dport 8010",
+            ],
         ),
         (
             RULES,
             [*RULES[1:], RULES[0]],
-            ["- in ACCEPT, dport 8000", "+ in ACCEPT, dport 8000"],
+            ["- in ACCEPT, dport 8000", "+ in ACCEPT, dport 8000", "after: in ACCEPT, dport 8029", "at the end"],
         ),
         (None, RULES[:1], ["+ in ACCEPT, dport 8000"]),
         (list(range(100, 130)), list(range(101, 131)), ["- 100", "+ 130"]),
@@ -187,7 +192,8 @@ RULES = [{"type": "in", "action": "ACCEPT", "dport": str(port)} for port in rang
     ],
 )
 def test_page_shows_the_changed_lines_of_a_list(old, new, rows):
-    one = line(STEPS["resources.cluster"], "pve1", Change("update", "firewall", (), {"rules": old}, {"rules": new}))
+    key = "rules" if isinstance(new[0], dict) else "members"
+    one = line(STEPS["resources.cluster"], "pve1", Change("update", "firewall", (), {key: old}, {key: new}))
     assert [row.strip() for row in page([one])[2:]] == rows
 
 
