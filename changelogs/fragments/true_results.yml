@@ -8,3 +8,4 @@ bugfixes:
     a node has gone offline meanwhile. A recovery says what it leaves open, and why.
   - The removal of a node no longer purges an OSD whose disk is in another node, and that only has its old place in the CRUSH map.
   - A new guest is refused if a replication job would delete the replicas that an earlier guest with its VMID has left.
+  - A recovery also keeps the volumes of a lost node if HA has taken a guest there and back since its last replication.

@@ -193,7 +193,12 @@ def _wire_standin():
     memory = {"total": 64 * GIB, "used": 4 * GIB, "free": 60 * GIB, "available": 60 * GIB}
     machine = {**nodestat.machine(), "cpu": 0, "memory": memory}
     machine["cpuinfo"] = {**machine["cpuinfo"], "cpus": 16, "cores": 16}
-    nodestat.machine = lambda: machine
+
+    def describe_machine():
+        node = WIRING.world.nodes.get(paths.node_name())
+        return {**machine, "uptime": int(time.time() - node.since) + 1 if node else 1}
+
+    nodestat.machine = describe_machine
 
 
 def _wire_machine():

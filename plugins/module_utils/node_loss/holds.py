@@ -55,7 +55,7 @@ def hold_failed_over(outage: Outage, ledger: Ledger) -> None:
             continue
         if job.source in away:
             hold(outage, ledger, guest, job.source)
-        elif job.target in away and not outage.has_synced(guest, job.id):
+        elif job.target in away and (not outage.has_synced(guest, job.id) or outage.may_have_been_away(guest, job.id)):
             hold(outage, ledger, guest, job.target, only=job.id)
 
 

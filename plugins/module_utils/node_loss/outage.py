@@ -6,12 +6,14 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from ..cluster.membership import read_membership
 from ..guests.guest import Guest
+from ..guests.values import get_number
 from ..lease.record import Record
 from ..view.cluster import ClusterView
 from ..view.ha import HaService
@@ -78,6 +80,17 @@ class Outage:
     def has_synced(self, guest: Guest, job_id: str) -> bool:
         """Return whether a job has run from where its guest is now."""
         return any(job.id == job_id and job.synced for job in self.list_jobs_on(guest.node))
+
+    def may_have_been_away(self, guest: Guest, job_id: str) -> bool:
+        """Return whether HA may have run a guest on a job's target, while its own node was off after the job's last run.
+
+        If HA has then brought it back, the job still shows that success.
+        """
+        uptime = self.view.nodes[guest.node].uptime
+        if not uptime or guest.sid not in self.view.ha_resources:
+            return False
+        last_runs = [get_number(job.settings, "last_sync") for job in self.list_jobs_on(guest.node) if job.id == job_id]
+        return any(moment and moment < time.time() - uptime for moment in last_runs)
 
     def has_local_volumes(self, guest: Guest) -> bool:
         return any(self.view.get_storage(name).is_local for name in self.view.read_settings(guest).list_data_storages())

@@ -19,7 +19,7 @@ from .answers import Answers, Row
 class Node:
     """C(is_online): corosync sees it. C(has_metrics) is false after its start, and while a storage blocks pvestatd.
 
-    Sizes are in bytes, and 0 without metrics or without the privilege Sys.Audit.
+    Sizes are in bytes. They and C(uptime) are 0 without metrics or without the privilege Sys.Audit.
     """
 
     name: str
@@ -27,11 +27,13 @@ class Node:
     has_metrics: bool = True
     memory: int = 0
     used_memory: int = 0
+    uptime: int = 0
 
     @classmethod
     def from_row(cls, row: Row) -> Node:
         status, memory, used = row.get("status"), get_number(row, "maxmem") or 0, get_number(row, "mem") or 0
-        return cls(get_text(row, "node"), status != "offline", status == "online", memory, used)
+        uptime = get_number(row, "uptime") or 0
+        return cls(get_text(row, "node"), status != "offline", status == "online", memory, used, uptime)
 
     @property
     def free_memory(self) -> int:

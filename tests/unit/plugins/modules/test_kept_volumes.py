@@ -8,19 +8,23 @@ import os
 import re
 import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import outage
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.apply import lock_timeouts
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
 from ansible_collections.baremetal.proxmox.plugins.modules import resources
+from pvestandin import nodestat
 
-from .lost_node import fixture_site  # noqa: F401
+from .lost_node import HOUR, fixture_site  # noqa: F401
+from .test_node_recover_return import manage
 
 VOLUME = "tank:vm-102-disk-0"
 KEPT = f"a recovery keeps {VOLUME} on pve3, which may be newer. Finish the recovery first"
@@ -135,3 +139,16 @@ def test_stray_volume_is_no_original_of_a_replica(site):
     site.call("DELETE", "/cluster/replication/102-0", force=1)
     site.module(VirtualMachine, config=[NEW], ignore_volumes=["102 files"])
     assert f"the job may delete {VOLUME} on pve2" in site.module(ReplicationJob, config=[JOB])["msg"]
+
+
+@pytest.mark.parametrize("has_rebooted", [True, False])
+def test_replica_is_kept_if_ha_may_have_run_the_guest_there(site, monkeypatch, has_rebooted):
+    site.add_vm(102, "files", "tank", node="pve2")
+    site.replicate("102-0", "pve3")
+    manage(site, 102, "pve2:2,pve3:1")
+    site.kill("pve3")
+    later, machine = time.time() + HOUR, nodestat.machine()
+    monkeypatch.setattr(nodestat, "machine", lambda: machine | {"uptime": 60 if has_rebooted else 2 * HOUR})
+    monkeypatch.setattr(outage, "time", SimpleNamespace(time=lambda: later), raising=False)
+    site.recover()
+    assert bool(site.job("102-0").get("disable")) is has_rebooted
