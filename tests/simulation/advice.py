@@ -93,7 +93,7 @@ def _list_advised_edits(story, text):
     for variable, _key, item in list_items(story.checkout.variables):
         if item.get("node") in story.world.named("removed"):
             yield {"variable": variable, "set": {"vmid": item["vmid"]}, "without": ["node"]}
-        elif {item.get("target"), *item.get("nodes", ())} & set(story.world.named("removed")):
+        elif {item.get("target"), *split_words(item.get("nodes", ()))} & set(story.world.named("removed")):
             yield {"variable": variable, "delete": item}
     for job, node in re.findall(r"replication_job\[([\d-]+)\]\.target: guest \d+ runs on (\w+)", text):
         for other in [name for name in story.world.online if name != node and story.world.has(name, "tank")][:1]:

@@ -5,6 +5,7 @@ from .inventory import LISTINGS, SECRET, SECRETS, is_absent, list_items, split_w
 
 _KINDS = load("module_utils.core.kinds")
 _RESOURCES = {resource.module: resource for resource in load("module_utils.resources.all").RESOURCES}
+_JOBS = "pve_datacenter_replication_jobs"
 _TEXTS = ("plain", "two words", "50% of $HOME: 'ü'")
 _PRIVILEGES = ("VM.Audit", "VM.Console", "VM.PowerMgmt", "Datastore.Audit")
 _NETWORKS = ("198.51.100.0/24", "203.0.113.0/25", "203.0.113.200", "192.0.2.128/26")
@@ -95,6 +96,29 @@ class Author:
         home = self.story.guest(str(guest["vmid"])).node
         return self._pin(guest, [self.pick([name for name in self.story.world.members if name != home])])
 
+    def pin_back(self):
+        return self._pin(self.guest(), [self.pick(self.story.list_recovered())])
+
+    def prefer_here(self):
+        """HA fails over to the replica, and back."""
+        guest, state = self.guest(), self.story.state
+        vmid = str(guest["vmid"])
+        target = state.objects["replication", self.pick(state.list_jobs(vmid))]["target"]
+        return self._pin(guest, [f"{self.story.guest(vmid).node}:2", f"{target}:1"])
+
+    def fail_back(self):
+        sid = self.sid(self.guest())
+        self.story.require(sid in self.names("pve_ha_guests"))
+        return [set_item("pve_ha_guests", sid=sid, failback=True)]
+
+    def resume_replication(self):
+        jobs = [name for name in self.names(_JOBS) if name.startswith(f"{self.guest()['vmid']}-")]
+        return [set_item(_JOBS, id=self.pick(jobs), disable=False)]
+
+    def replicate_back(self):
+        target = self.pick(self.story.list_recovered())
+        return [set_item(_JOBS, id=f"{self.guest()['vmid']}-2", type="local", target=target)]
+
     def drop_pin(self):
         self.story.require("pin1" in self.names("pve_ha_placement"))
         return [set_item("pve_ha_placement", name="pin1", state="absent")]
@@ -106,7 +130,7 @@ class Author:
         others = [name for name in self.story.world.members if name != (home.node if home else guest.get("node"))]
         target = self.node() if self.chance(0.1) else self.pick(others)
         name = f"{guest['vmid']}-{int(self.chance(0.2))}"
-        return [set_item("pve_datacenter_replication_jobs", id=name, type="local", target=target)]
+        return [set_item(_JOBS, id=name, type="local", target=target)]
 
     def add_backup_job(self):
         self.guest()
@@ -238,6 +262,33 @@ class Author:
         variable, (_word, name), item = self.pick([one for one in list_items(self.variables) if one[1][0] in words])
         references = self.delete_references(item, name) if variable == "pve_access_users" else []
         return [{"variable": variable, "delete": _identity(variable, item)}, *references]
+
+    def grant_to_token(self):
+        token = self.pick(self.names("pve_access_tokens"))
+        return [set_item("pve_access_acls", path="/", ugid=token, roleid="PVEAuditor")]
+
+    def delete_token(self):
+        """The ACL entries that name it stay."""
+        return [{"variable": "pve_access_tokens", "delete": {"tokenid": self.pick(self.names("pve_access_tokens"))}}]
+
+    def hand_over_acl(self):
+        item = self.pick(self.declared("pve_access_acls"))
+        handle = f"acl {LISTINGS['pve_access_acls'].identify(item)}"
+        deletion = {"variable": "pve_access_acls", "delete": _identity("pve_access_acls", item)}
+        return [deletion, {"variable": "pve_untracked", "value": [handle]}]
+
+    def end_handover(self):
+        self.story.require("pve_untracked" in self.variables)
+        return [{"variable": "pve_untracked", "undefine": True}]
+
+    def drop_guest_firewall(self):
+        guest = self.pick_item([item for item in self.declared("pve_guests") if "firewall" in item])
+        return [{**set_item("pve_guests", vmid=guest["vmid"]), "without": ["firewall"]}]
+
+    def forget_guest(self):
+        guest = self.guest()
+        deletion = {"variable": "pve_guests", "delete": {"vmid": guest["vmid"]}}
+        return [deletion, *self.delete_references(guest, str(guest["vmid"]))]
 
     def drop_variable(self):
         """As if its file were missing."""

@@ -64,6 +64,8 @@ def _draw_halfway(story, variant):
         return {"faults": [{"kind": "task fails", "counts": "writes", "at": 1}]}
     if variant == "overtaken":
         return {"faults": [{"kind": "guest is started", "counts": "writes", "at": 1}]}
+    if variant == "countermanded":
+        return {"faults": [{"kind": "maintenance is ended", "counts": "writes", "at": 1}]}
     return {"faults": [faults.draw_halfway(story.random)]} if variant == "halfway" else {}
 
 
@@ -140,6 +142,11 @@ def plan(story):
 def _draw_run(story, variant=None):
     if variant == "limited":
         return {"options": {"pve_guest_limit": story.pick_guest(list(story.state.guests))}}
+    if variant == "external":
+        last, variables = story.last_run, story.checkout.variables
+        story.require(last and last.is_site and last.is_calm and last.outcome.code == 0 and not last.extra)
+        story.require(last.variables == variables and variables.get("pve_access_state", "merged") == "merged")
+        return {"options": {story.pick(["pve_access_acls", "pve_access_tokens"]): []}}
     return _draw_halfway(story, variant)
 
 
@@ -175,7 +182,7 @@ def _draw_drain(story, variant=None):
     nodes = [name for name in story.world.online if variant != "other" or name not in story.list_drained()]
     guest = story.state.guests.get(story.subject)
     node = guest.node if guest and guest.node in nodes else story.pick(nodes)
-    policies = {"interrupt": INTERRUPT, "halfway": INTERRUPT, "overtaken": INTERRUPT, "default": {}}
+    policies = dict.fromkeys(("interrupt", "halfway", "overtaken", "countermanded"), INTERRUPT) | {"default": {}}
     policy = {**policies, "keep": {story.subject: "keep", **INTERRUPT}}.get(variant, _draw_policy(story))
     return {"node": node, "policy": policy, **_draw_halfway(story, variant)}
 
@@ -305,6 +312,20 @@ def restore(story, vmid, consent, options=None):
     story.run("restore", **{"pve_restore_guests": [int(vmid)], "pve_restore_replace": consent, **(options or {})})
 
 
+def _draw_return(story, node, latest=6):
+    return {"kind": "node returns", "counts": "writes", "at": story.random.randint(1, latest), "node": node}
+
+
+def _draw_restore_fault(story, variant):
+    """The run dies when the guest's configuration has made way, or the storage fills up after the plan was made."""
+    guest = story.guest(story.subject)
+    if variant == "parked":
+        once = f"priv/baremetal-proxmox-lost-guests/{guest.vmid}.conf"
+        return {"kind": "killed", "counts": "calls", "at": 1, "once": once}
+    storage = story.pick([volid.partition(":")[0] for volid in guest.volumes.values()])
+    return {"kind": "storage full", "counts": "writes", "at": 2, "storage": storage, "lasts": "the run"}
+
+
 def _draw_recovery(story, variant=None):
     lost = (
         story.world.named("off", "cut", "new")
@@ -318,9 +339,16 @@ def _draw_recovery(story, variant=None):
     chosen = {} if option == "all" else {f"pve_recover_{option}": story.random.sample(stranded, 1 + len(stranded) // 3)}
     if variant == "unconfirmed":
         chosen["pve_recover_confirm"] = story.pick([[], *(name for name in story.world.members if name not in nodes)])
+    if variant == "whole":
+        return {"nodes": ",".join(lost), "options": {}}
+    if variant in ("excluding", "choosing"):
+        story.require(story.subject in story.state.guests)
+        option = "pve_recover_exclude" if variant == "excluding" else "pve_recover_guests"
+        return {"nodes": ",".join(lost), "options": {option: [story.subject]}}
+    if variant in ("parked", "crowded"):
+        return {"nodes": ",".join(lost), "options": {}, "faults": [_draw_restore_fault(story, variant)]}
     if variant == "overtaken":
-        fault = {"kind": "node returns", "counts": "writes", "at": story.random.randint(1, 6), "node": nodes[0]}
-        return {"nodes": ",".join(nodes), "options": chosen, "faults": [fault]}
+        return {"nodes": ",".join(nodes), "options": chosen, "faults": [_draw_return(story, nodes[0])]}
     return {"nodes": ",".join(nodes), "options": chosen, **_draw_halfway(story, variant)}
 
 
@@ -358,6 +386,8 @@ def _draw_removal(story, variant=None):
     )
     stranded = [vmid for vmid, guest in story.state.guests.items() if guest.node == node]
     options = {"pve_recover_exclude": [story.pick_guest(stranded)]} if variant == "selective" else {}
+    if variant == "overtaken":
+        return {"node": node, "options": options, "faults": [_draw_return(story, node, 2)]}
     return {"node": node, "options": options}
 
 

@@ -1,11 +1,18 @@
-"""What goes wrong during a run. A fault counts the run's calls or its writes, and strikes before one of them."""
+"""What goes wrong during a run. A fault counts the run's calls or its writes, and strikes before one of them.
+
+With C(once), it then waits for the first call at which /etc/pve has that file.
+"""
+
+from pvestandin import maintenance
 
 from .clock import CLOCK
 
 # These wait for the next call, task or removal of a volume that they can strike
 _ARMED = ("call fails", "answer lost", "task fails", "task is killed", "volume is busy")
+# What somebody does after a task of the run. Only situations have these.
+_MEDDLING = ("guest is started", "maintenance is ended")
 KINDS = (
-    *("killed", *_ARMED, "guest is started"),
+    *("killed", *_ARMED, *_MEDDLING),
     *("node dies", "node is cut off", "node returns", "storage away", "storage full"),
 )
 
@@ -21,9 +28,7 @@ class HostDied(BaseException):
 def draw(random, world, storages):
     counts = random.choice(["calls", "writes", "writes"])
     gone = world.named("off", "cut")
-    kinds = [kind for kind in KINDS if kind not in ("node returns", "guest is started")] + ["node returns"] * 14 * bool(
-        gone
-    )
+    kinds = [kind for kind in KINDS if kind not in ("node returns", *_MEDDLING)] + ["node returns"] * 14 * bool(gone)
     # runs make far fewer tasks and writes than calls
     fault = {"kind": random.choice([*kinds, "task fails", "answer lost"]), "counts": counts}
     fault["at"] = 1 + int(random.random() ** 2 * (120 if counts == "calls" else 14))
@@ -45,7 +50,8 @@ def draw_halfway(random):
 def describe(fault):
     subject = fault.get("node") or fault.get("storage")
     details = f" ({', '.join(filter(None, [subject, fault.get('lasts')]))})" if subject else ""
-    return f"{fault['kind']}{details} at {fault['counts'][:-1]} {fault['at']}"
+    condition = f", once {fault['once']} exists" if "once" in fault else ""
+    return f"{fault['kind']}{details} at {fault['counts'][:-1]} {fault['at']}{condition}"
 
 
 class Faults:
@@ -63,6 +69,8 @@ class Faults:
         self.counts["writes"] += is_write
         self._end_outages(lambda fault, began: fault["lasts"] == "a few calls" and self.counts["calls"] > began + 5)
         for fault in [one for one in self.waiting if self.counts[one["counts"]] >= one["at"]]:
+            if "once" in fault and not (is_call and (self.world.pve / fault["once"]).exists()):
+                continue
             self.waiting.remove(fault)
             with self.world.on(node):
                 self._strike(fault, node)
@@ -72,7 +80,7 @@ class Faults:
     def _strike(self, fault, module_node):
         world, kind, node = self.world, fault["kind"], fault.get("node")
         states = [one.state for one in world.nodes.values()]
-        if kind in (*_ARMED, "guest is started"):
+        if kind in (*_ARMED, *_MEDDLING):
             self.armed.append(kind)
         elif kind == "killed":
             self.ending = Killed
@@ -101,12 +109,21 @@ class Faults:
         return True
 
     def after_task(self, task):
-        """Somebody starts a guest that the run has shut down, while the run is busy with the next one."""
+        """Somebody starts a guest that the run has shut down, or ends the maintenance, while the run is busy."""
         if task.type.endswith(("shutdown", "migrate")) and self._stopped and self.take("guest is started"):
             self.world.call("POST", f"{self._stopped}/status/start")
         if task.type.endswith("shutdown"):
             self._stopped = f"/nodes/{task.node}/{'qemu' if task.type.startswith('qm') else 'lxc'}/{task.id}"
+            self._end_maintenance(task.node)
         self._end_outages(lambda fault, _began: fault["lasts"] == "until a task ends")
+
+    def _end_maintenance(self, node):
+        if "maintenance is ended" not in self.armed:
+            return
+        with self.world.on(node):
+            if node in maintenance.notes()["nodes"] and self.take("maintenance is ended"):
+                maintenance.ask("disable", node)
+                self.world.rounds(2)
 
     def after_run(self):
         self._end_outages(lambda _fault, _began: True)

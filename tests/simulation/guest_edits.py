@@ -129,6 +129,13 @@ class GuestAuthor(Author):
         item = self._draw_plain_guest(guest["kind"], storage="nas", node=self._existing(guest).node)
         return [set_item("pve_guests", **item)]
 
+    def add_distant_ha(self):
+        """Add an HA guest on another node than that of the subject."""
+        home = self._existing(self.guest()).node
+        node = self.pick([name for name in self.story.world.online if name != home])
+        item = self._draw_plain_guest("vm", storage="nas", node=node)
+        return [set_item("pve_guests", **item), set_item("pve_ha_guests", sid=self.sid(item))]
+
     def add_clone(self):
         source = self.pick_item([one for one in self.declared("pve_guests") if one.get("template")])
         item = {**self._name_guest(source["kind"]), "clone": source["vmid"]}
@@ -193,6 +200,9 @@ class GuestAuthor(Author):
         guest = self.guest()
         change = {"cores": self.random.randint(2, 4)} if guest["kind"] == "vm" else {"features": {"keyctl": True}}
         return _change(guest, **change, restart=self.chance(0.7))
+
+    def start_guest(self):
+        return _change(self.guest(), running=True)
 
     def stop_guest(self):
         return _change(self.guest(), running=False)

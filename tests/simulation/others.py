@@ -96,6 +96,20 @@ class Hands:
         self.story.require("frequent" in self.story.state.named("backup"))
         return "PUT", "/cluster/backup/frequent", {"prune-backups": retention}
 
+    def bind_job(self):
+        job = {"id": "bound", "node": self._guest().node, "all": 1, "storage": "backup", "schedule": "21:00"}
+        return "POST", "/cluster/backup", job
+
+    def drop_bound_job(self):
+        self.story.require("bound" in self.story.state.named("backup"))
+        return "DELETE", "/cluster/backup/bound", {}
+
+    def rebalance_on_start(self):
+        return "PUT", "/cluster/options", {"crs": "ha-rebalance-on-start=1"}
+
+    def stop_rebalancing(self):
+        return "PUT", "/cluster/options", {"delete": "crs"}
+
     def keep_yearly(self):
         return self._retain("keep-last=1,keep-yearly=5")
 

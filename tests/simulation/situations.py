@@ -3,7 +3,7 @@
 A situation is a row of steps about one guest, its subject. A step is the name of an event, perhaps with a variant for its
 C(draw), or "-" for none. Of steps with "|" between them, one is drawn. Those with "&" all happen, in any order: a refusal changes
 nothing, so one preparation serves many. "edit" is followed by a plan and a run, "draft" is not. An impossible step is left out.
-After a "+", a step names what stands in the way of its run (obstacles.py).
+After a "+", a step names what stands in the way of its run (obstacles.py). A step that ends in "?" is first run with --check.
 """
 
 import itertools
@@ -15,11 +15,12 @@ _REPLACE = "edit:rebuild_guest&restore:confirmed"
 _DESTROY = f"edit:remove_guest&{_REPLACE}"
 _DESTROY_ONCE = _DESTROY.replace("&", "|")
 _LOSE_NODE = "node_dies:subject recover"
+_LOSE_AND_RETURN = "node_dies:subject recover:whole node_returns"
 _AFTER_RETURN = "migrate:back&drain|upgrade&edit:rebuild_guest|edit:remove_guest|edit:add_ha&restore:confirmed|hour"
 _HALFWAY = "apply:halfway plan|- apply"
 _ACCESS = "draft:add_user draft:add_rule edit:add_acl|edit:add_token"
 # These edits are applied without a plan
-_PREPARATIONS = ("add_subject", "add_sibling", "add_neighbor", "add_empty_pool")
+_PREPARATIONS = ("add_subject", "add_sibling", "add_neighbor", "add_empty_pool", "add_distant_ha", "prefer_here")
 
 # Before the arrow: what the subject is. If the inventory has no such guest, it gets one.
 SITUATIONS = (
@@ -116,6 +117,24 @@ SITUATIONS = (
     "-> night node_dies:subject recover:unconfirmed&restore:confirmed&edit:rebuild_guest remove_node:selective",
     "shared -> remove_node:online&shut_down:unconfirmed node_dies:subject recover:overtaken",
     "-> node_dies:subject node_dies:other recover remove_node:all|node_returns",
+    "local -> night node_dies:subject recover:crowded recover:whole? node_returns recover:whole?",
+    "local -> night node_dies:subject recover:parked apply draft:add_ha apply recover:whole node_returns recover:whole",
+    "shared -> night node_dies:subject recover:excluding? remove_node:selective? recover:choosing? node_returns",
+    # while the record of a recovery is open
+    f"replicated -> hour {_LOSE_AND_RETURN} edit:resume_replication hour recover:whole",
+    f"local -> night {_LOSE_AND_RETURN} edit:replicate_back hour recover:whole",
+    f"replicated ha -> edit:prefer_here hour {_LOSE_AND_RETURN} edit:fail_back&edit:pin_back hour recover:whole"
+    " draft:drop_pin",
+    f"replicated ha -> hour {_LOSE_AND_RETURN} edit:stop_guest change_by_hand:rebalance_on_start draft:start_guest"
+    " apply change_by_hand:stop_rebalancing hour recover:whole",
+    # the removal of a node
+    "shared -> change_by_hand:bind_job node_dies:subject remove_node? node_returns change_by_hand:drop_bound_job",
+    "ha shared -> edit:pin_here node_dies:subject remove_node? node_returns draft:drop_pin",
+    "replicated -> hour node_dies:other remove_node:overtaken",
+    "replicated -> hour node_dies:other remove_node?",
+    # previews
+    "-> night migrate?&restore:confirmed?&restore:unconfirmed?&drain? end_maintenance",
+    "local -> edit:add_distant_ha drain:countermanded end_maintenance",
     # approvals
     "-> draft:change_memory plan draft:change_memory|change_by_hand:change_memory approve",
     "-> draft:any plan draft:vary|draft:any|change_by_hand approve",
@@ -124,6 +143,9 @@ SITUATIONS = (
     f"-> {_ACCESS} edit:drop_variable edit:delete_grant|edit:edit_groups|edit:edit_secret",
     f"-> hand_over:pulled {_ACCESS} hand_over:behind edit:delete_grant|edit:add_group",
     "-> hand_over:pulled edit:change_memory|edit:edit_groups hand_over:behind plan apply",
+    "-> draft:add_user draft:add_token edit:grant_to_token apply:external edit:delete_token",
+    "-> draft:add_user edit:add_acl edit:hand_over_acl edit:end_handover",
+    "-> edit:add_guest_rule edit:drop_guest_firewall edit:forget_guest",
     "-> edit:lock_out&edit:remove_built_in",
     "-> edit:add_guest_rule change_by_hand:open_port edit:add_guest_rule",
     "-> edit:add_pool change_by_hand:join_pool edit:add_pool|edit:remove_pool edit:remove_built_in|-",

@@ -126,6 +126,7 @@ class Story:
         self.violations, self.verdicts, self.counts = [], [], collections.Counter()
         self.runs, self._calm_run = [], None
         self._faults, self._unfinished, self._recovered = [], {}, set()
+        self._is_previewed = False
         self.clones, self.steps, self.retreats = set(), [], []
         self.subject, self._agenda, self._situations = None, [], situations.deal(self, seed)
 
@@ -194,6 +195,10 @@ class Story:
         self.steps.append({"wait": seconds})
 
     def run(self, playbook, *, check=False, limit=None, **extra):
+        if self._is_previewed:
+            drawn, self._faults, self._is_previewed = self._faults, [], False
+            self.run(playbook, check=True, limit=limit, **extra)
+            self._faults = drawn
         world, variables = self.world, copy.deepcopy(self.checkout.variables)
         self.clones |= {(str(one["vmid"]), str(one.get("clone"))) for one in variables.get("pve_guests", ())}
         before, is_steady = self.look(), world.is_steady and not self.state.ha["moving"]
@@ -282,9 +287,10 @@ class Story:
     def play(self, line):
         """Return whether the event was possible."""
         event = EVENTS[line["do"]]
-        arguments = {key: line[key] for key in line if key not in ("do", "faults", "despite")}
+        arguments = {key: line[key] for key in line if key not in ("do", "faults", "despite", "previewed")}
         self.events.append(line)
         self._faults = copy.deepcopy(line.get("faults", []))
+        self._is_previewed = line.get("previewed", False)
         self.world.data.write(self.state.guests.values())
         self.state = copy.copy(self.state)
         self.state.volumes = self.world.data.list_volumes()
@@ -369,9 +375,11 @@ class Story:
 
     def _draw_line(self, step):
         step, _plus, obstacle = step.partition("+")
-        name, _colon, variant = step.partition(":")
+        name, _colon, variant = step.removesuffix("?").partition(":")
         self.require(name in self.layout.get("events", EVENTS))
         line = {"do": name, **EVENTS[name].draw(self, *filter(None, [variant]))}
+        if step.endswith("?"):
+            line["previewed"] = True
         # a fault would often hide what a situation is about
         if obstacle:
             return {**line, "despite": {"obstacle": obstacle, "vmid": self.guest(self.subject).vmid}}
@@ -442,6 +450,7 @@ def describe(line):
     arguments = {one.name: line.get(one.name, one.default) for one in parameters}
     told = event.text(**arguments) if callable(event.text) else event.text.format(**arguments)
     told = told.removesuffix(" {}").removesuffix(" None")
+    told += ", after a preview" if "previewed" in line else ""
     told += f", while {obstacles.describe(line['despite'])}" if "despite" in line else ""
     return told + "".join(f", with the fault: {faults.describe(fault)}" for fault in line.get("faults", ()))
 

@@ -60,6 +60,8 @@ class Wiring:
 
     def send(self, method, path, params, _timeout):
         world, node = self.world, paths.node_name()
+        # no check can see a node that returns during this very call
+        online = set(world.online)
         self.faults.before(node, is_call=True, is_write=method != "GET")
         if self.faults.take("call fails"):
             raise errors.ApiError(500, method, path, "got timeout", None)
@@ -74,6 +76,7 @@ class Wiring:
             )
         if method != "GET":
             if method == "DELETE" and path.startswith("/cluster/config/nodes/") and answer.status == 200:
+                world.incidents.expelled |= online & {path.rpartition("/")[2]}
                 world.forget(path.rpartition("/")[2])
             peers.forget()
             self.writes += [f"{method} {path}"] * (answer.status < 400)

@@ -77,12 +77,14 @@ class Incidents:
 
     C(interrupted): guests that ran and were stopped. C(started): the settings with which each guest was last started.
     C(rejected): Proxmox's errors for writes and tasks. C(lost_quorum): a reboot has left the other nodes without it.
+    C(expelled): nodes that were online when a run removed them from the cluster.
     """
 
     interrupted: set = field(default_factory=set)
     started: dict = field(default_factory=dict)
     rejected: list = field(default_factory=list)
     lost_quorum: bool = False
+    expelled: set = field(default_factory=set)
 
 
 class World:

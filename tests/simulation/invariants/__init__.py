@@ -4,10 +4,23 @@ An invariant gets the story and a run, and yields a text for each violation. Tha
 colon. An exception cites the manual.
 """
 
-from . import access, data, declarations, guests, lifecycle, plans, power, refusals, runs
+from . import access, data, declarations, guests, lifecycle, plans, power, previews, recoveries, refusals, runs
 from .table import INVARIANTS
 
-__all__ = ["access", "data", "declarations", "guests", "judge_run", "lifecycle", "plans", "power", "refusals", "runs"]
+__all__ = [
+    "access",
+    "data",
+    "declarations",
+    "guests",
+    "judge_run",
+    "lifecycle",
+    "plans",
+    "power",
+    "previews",
+    "recoveries",
+    "refusals",
+    "runs",
+]
 
 
 def judge_run(story, run):

@@ -5,7 +5,7 @@ import re
 from pvestandin import passwords
 from pvestandin.errors import Failure
 
-from ..inventory import SECRETS, is_absent, list_items
+from ..inventory import LISTINGS, SECRETS, is_absent, list_items
 from ..world import CONTROLLER
 from .consents import is_left_alone
 from .table import invariant, is_complete
@@ -74,6 +74,31 @@ def dropped_access_is_withdrawn(story, run):
             continue
         if _is_in_effect(run.after, grant) and not _is_handed_over(run, grant):
             yield f"keeps a {grant[0]} that it no longer declares: {grant[1]}"
+
+
+def _only_withdraws(run):
+    """Return whether the inventory asks for no removal that could take a grant with it."""
+    is_merged = all(run.variables.get(listing.state, "merged") == "merged" for listing in LISTINGS.values())
+    return run.is_site and is_merged and not any(is_absent(item) or "rebuild" in item for item in run.items.values())
+
+
+def _find_reason_to_stay(run, word, name):
+    """docs/removing.md has these under "A run withdraws nothing if the inventory may be incomplete", and before it."""
+    if word == "acl" and f"acl {name}" in run.variables.get("pve_untracked", ()):
+        # it goes with its token
+        return "is handed over" if "!" not in name else None
+    if word == "token" and any(other == "acl" and f" {name} " in entry for other, entry in run.items):
+        return "an ACL entry names"
+    if word == "guest_rule" and "firewall" not in run.items.get(("guest", name.split()[0]), {}):
+        return "belongs to a firewall that the inventory no longer has" if name.split()[0] in run.after.guests else None
+    return None
+
+
+@invariant
+def doubtful_access_stays(_story, run):
+    for word, name in sorted(run.before.objects.keys() - run.after.objects.keys()) if _only_withdraws(run) else ():
+        if reason := _find_reason_to_stay(run, word, name):
+            yield f"withdraws a {word} that {reason}: {name}"
 
 
 def _opens(stored, password):

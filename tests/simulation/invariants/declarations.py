@@ -93,7 +93,8 @@ def pins_hold(story, run):
         is_pin = word == "rule" and item.get("how") == "pin" and not is_absent(item)
         for sid in item["guests"] if is_pin else ():
             guest, resource = run.after.guests.get(sid.partition(":")[2]), run.after.objects.get(("ha", sid), {})
-            if guest and guest.runs_on and resource.get("state") != "ignored" and guest.node not in item["nodes"]:
+            nodes = [name.partition(":")[0] for name in item["nodes"]]
+            if guest and guest.runs_on and resource.get("state") != "ignored" and guest.node not in nodes:
                 yield f"leaves a guest outside of its pin: {sid} on {guest.node}"
 
 
