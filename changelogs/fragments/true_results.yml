@@ -4,6 +4,8 @@ bugfixes:
     what causes it, and the verdict is then "may fail".
   - A rebuild, a restore, the removal of a guest and ``verify.yml`` no longer advise deleting or overwriting the volumes that a
     recovery keeps on a lost node.
+  - While a recovery is open, the plan foresees that a start with ``ha-rebalance-on-start`` is refused. The run refuses it before
+    it changes the guest.
   - A recovery, a shutdown, a startup, a drain and the end of a maintenance fail if their goal does not hold at their end, or if
     a node has gone offline meanwhile. A recovery says what it leaves open, and why.
   - The removal of a node no longer purges an OSD whose disk is in another node, and that only has its old place in the CRUSH map.

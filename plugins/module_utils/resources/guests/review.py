@@ -133,7 +133,7 @@ class Review:
             return
         yield from self._definition.problems(self._api, changes)
         yield from _run_checks([storage_names.check_storage_names], self.plans.values(), self._view)
-        checks = [settings.check_name, locks.check_lock, settings.check_ha_state]
+        checks = [settings.check_name, locks.check_lock, settings.check_ha_state, settings.check_rebalancing]
         yield from _run_checks(checks, self.plans.values(), self._view)
         for plan in self._list_staying():
             yield from self._review_settings(plan)

@@ -281,6 +281,15 @@ def test_start_that_ha_would_rebalance_is_refused(site):
     assert COMMAND in site.module(VirtualMachine, config=[{"vmid": 101, "running": True}])["msg"] and site.writes == []
 
 
+def test_start_that_ha_would_rebalance_is_refused_before_other_changes(site):
+    fail_over_and_boot(site)
+    site.call("PUT", "/cluster/ha/resources/vm:101", state="stopped")
+    site.rounds(4)
+    site.call("PUT", "/cluster/options", crs="ha-rebalance-on-start=1")
+    result = site.module(VirtualMachine, config=[{"vmid": 101, "cores": 3, "running": True}])
+    assert COMMAND in result["msg"] and site.writes == []
+
+
 def test_load_balancing_is_not_turned_on_meanwhile(site):
     fail_over_and_boot(site)
     assert COMMAND in site.module(DatacenterOptions, config={"crs": {"ha": "static", "ha_auto_rebalance": True}})["msg"]

@@ -10,6 +10,8 @@ from collections.abc import Iterator
 
 from ....core.findings import Finding, missing
 from ....guests.options import GuestOptions
+from ....guests.values import get_table
+from ....lease.losses import advise_finishing
 from ....view.cluster import ClusterView
 from ..planning.plan import GuestPlan
 from .items import advise_on_item
@@ -32,6 +34,26 @@ def check_ha_state(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     if plan.existing and "running" in plan.changed and view.guests.get(plan.vmid, plan.guest).ha_state == "error":
         hint = f"Repair it, and run 'ha-manager set {plan.guest.sid} --state disabled'"
         yield plan.refuse_for_now("running", f"the {plan.kind.noun} is in the HA state error", hint)
+
+
+def check_rebalancing(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
+    """Foresee what the start itself refuses while a recovery is open."""
+    guest = view.guests.get(plan.vmid)
+    if not (guest and guest.ha_state and plan.to_set.running) or _changes_scheduling(view):
+        return
+    for node in filter(view.is_online, view.list_held_nodes(plan.vmid)):
+        if view.rebalances_on_start and view.read_status(guest).is_managed:
+            problem = f"at its start, HA could migrate the {plan.kind.noun} to {node}, whose volumes may be newer"
+            yield plan.refuse("running", problem, advise_finishing(node))
+
+
+def _changes_scheduling(view: ClusterView) -> bool:
+    """Return whether this call turns the rebalancing off before it starts guests."""
+    for part in view.api.forecast.parts if view.api.forecast else ():
+        for item in part.wanted if part.name == "datacenter_options" else ():
+            if "crs" in item.values and not get_table(item.values, "crs").get("ha_rebalance_on_start"):
+                return True
+    return False
 
 
 def check_firmware(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:

@@ -370,6 +370,8 @@ def test_every_check_has_a_case():
     tested |= {"check_values", "check_lock", "check_source_lock"}
     # this one asks the backup storages: test_lost_guests.py
     tested.add("check_lost_guests")
+    # this one asks the record of a recovery: test_node_recover_migrations.py
+    tested.add("check_rebalancing")
     # these ask the node: test_pci_devices.py and test_release_9_3.py. The balloon is in test_aging_settings.py
     tested |= {"check_devices", "check_host_tunnel", "check_balloon"}
     assert {name for name in names if name.startswith("check_")} == tested
