@@ -125,8 +125,8 @@ SITUATIONS = (
     f"local -> night {_LOSE_AND_RETURN} edit:replicate_back hour recover:whole",
     f"replicated ha -> edit:prefer_here hour {_LOSE_AND_RETURN} edit:fail_back&edit:pin_back hour recover:whole"
     " draft:drop_pin",
-    f"replicated ha -> hour {_LOSE_AND_RETURN} edit:stop_guest change_by_hand:rebalance_on_start draft:start_guest"
-    " apply change_by_hand:stop_rebalancing hour recover:whole",
+    f"replicated ha -> hour {_LOSE_AND_RETURN} edit:stop_guest change_by_hand:rebalance_on_start edit:start_guest"
+    " change_by_hand:stop_rebalancing hour recover:whole",
     # the removal of a node
     "shared -> change_by_hand:bind_job node_dies:subject remove_node? node_returns change_by_hand:drop_bound_job",
     "ha shared -> edit:pin_here node_dies:subject remove_node? node_returns draft:drop_pin",

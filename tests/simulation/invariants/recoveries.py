@@ -1,5 +1,7 @@
 """What docs/recovery.md promises about the guests that wait, and about the removal of a node."""
 
+import re
+
 from ..inventory import split_words
 from .table import describe_changes, invariant
 
@@ -35,11 +37,13 @@ def parked_guests_are_left_alone(story, run):
 def restores_begin_with_room(story, run):
     """docs/placement.md: a backup has to fit, also if the storage has filled up since the recovery has made its plan."""
     faults = story.events[-1].get("faults", ())
-    if not run.lost_nodes or run.is_selective or run.has_new_nodes or len(faults) != 1:
+    # with an open record, the second write may already be that of the restore
+    is_first = "priv/baremetal-proxmox-losses.json" not in run.before.files
+    if not (run.lost_nodes and is_first) or run.is_selective or run.has_new_nodes or len(faults) != 1:
         return
     if faults[0].items() >= {"kind": "storage full", "counts": "writes", "at": 2, "lasts": "the run"}.items():
         for error in run.incidents.rejected:
-            if error.startswith(("qmrestore", "vzrestore")) and "No space left" in error:
+            if error.startswith(("qmrestore", "vzrestore")) and re.search("No space left|'tar .* failed", error):
                 yield f"begins a restore on a full storage: {error}"
 
 
