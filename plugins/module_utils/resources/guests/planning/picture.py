@@ -79,17 +79,16 @@ def _list_added(plan: GuestPlan, after: GuestOptions, allocations: Sequence[Allo
 
 
 def _list_allocations(plan: GuestPlan, view: ClusterView) -> Iterator[Allocation]:
-    node, copies = plan.guest.node, {}
+    node, route = plan.guest.node, None
     if plan.source and plan.source.options.node:
         route = CloneRoute(plan.kind, plan.source.options, plan.wanted, view)
-        copies = dict(_list_copies(plan.source.vmid, route))
     for slot, disk in plan.after.disks.items():
         old = plan.before.disks.get(slot)
         if not disk.storage or disk.is_cd_drive:
             continue
         volume = Allocation(node, disk.storage, count_bytes(disk), is_replicated=disk.holds_data and disk.replicate)
-        if slot in copies:
-            yield from (replace(volume, **copy) for copy in copies[slot])
+        if plan.source and route and route.is_full and slot in route.disk_storages:
+            yield from _list_copies(plan.source.vmid, route, slot, volume)
         elif old is None or disk.replaces(old) or (plan.wanted.source and plan.is_new):
             yield volume
         elif plan.existing and slot in plan.moves:
@@ -98,19 +97,16 @@ def _list_allocations(plan: GuestPlan, view: ClusterView) -> Iterator[Allocation
             yield replace(volume, size=volume.size - count_bytes(old), is_growth=True)
 
 
-def _list_copies(source: str, route: CloneRoute) -> Iterator[tuple[str, list[dict[str, object]]]]:
+def _list_copies(source: str, route: CloneRoute, slot: str, volume: Allocation) -> Iterator[Allocation]:
     """A full clone that takes a detour first needs room beside its source."""
-    if not route.is_full:
-        return
     guest, home = route.view.guests.get(source), route.source.node
     stored = route.view.read_config(guest, current=True).disks if guest and route.view.is_online(home) else {}
-    for slot, storage in route.disk_storages.items():
-        copy: dict[str, object] = {"original": (home, stored[slot].volume) if slot in stored else None}
-        copies, first = [copy], route.first_storage or storage
-        if route.takes_detour and route.select_local([first]):
-            size = count_bytes(route.source.disks[slot])
-            copies.append({**copy, "node": home, "storage": first, "size": size, "is_replicated": False})
-        yield slot, copies
+    if slot in stored:
+        volume = replace(volume, original=(home, stored[slot].volume))
+    yield volume
+    first = route.first_storage or route.disk_storages[slot]
+    if route.takes_detour and route.select_local([first]):
+        yield replace(volume, node=home, storage=first, size=count_bytes(route.source.disks[slot]), is_replicated=False)
 
 
 def _list_leftovers(plan: GuestPlan, *, stays_on: bool) -> dict[str, Disk]:
