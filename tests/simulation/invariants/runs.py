@@ -35,6 +35,9 @@ def operations_check_first(_story, run):
     is_operation = is_operation and run.extra.get("maintenance") != {"state": "absent"}
     # docs/replication.md: they "run failed jobs again before the first guest moves". No check foresees a full storage.
     rejected = [text for text in run.incidents.rejected if "schedule_now" not in text and "No space left" not in text]
+    # a restore names that cause in its log only
+    if "vma: restore failed - No space left" in " ".join(run.outcome.errors):
+        rejected = [text for text in rejected if "vma extract" not in text]
     if is_operation and run.is_calm and run.outcome.code != 0 and rejected:
         yield f"runs into a refusal of Proxmox: {rejected[0]}"
 
