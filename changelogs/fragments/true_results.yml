@@ -11,3 +11,6 @@ bugfixes:
   - The removal of a node no longer purges an OSD whose disk is in another node, and that only has its old place in the CRUSH map.
   - A new guest is refused if a replication job would delete the replicas that an earlier guest with its VMID has left.
   - A recovery also keeps the volumes of a lost node if HA has taken a guest there and back since its last replication.
+  - The removal of a guest no longer destroys a volume that a VM uses whose VMID an absent container has in the inventory,
+    or the reverse.
+  - A drain refuses a stale lock on a guest that it would shut down, before any guest moves.

@@ -143,7 +143,7 @@ def _upgrade(node, arguments, check_mode):
 def _reboot(node, _arguments, _check_mode):
     world = WIRING.world
     world.shut_down(node.name)
-    world.incidents.lost_quorum |= not any(map(world.has_quorum, world.online))
+    world.incidents.lost_quorum |= bool(world.online) and not any(map(world.has_quorum, world.online))
     world.rounds(2, 20)
     world.bring_back(node.name)
     world.rounds(1)

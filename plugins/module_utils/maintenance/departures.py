@@ -14,6 +14,7 @@ from ..core.findings import Finding, listed
 from ..guests import identity
 from ..guests.guest import CONTAINER, VM, Guest
 from ..resources.guests.actions import about
+from ..resources.guests.checks.locks import find_stale_lock
 from ..resources.guests.migration_plan import ALLOW_RESTART, Migration, choose_migration, list_refusals
 from ..resources.replication.readiness import Readiness
 from ..resources.transfer_addresses import check_addresses
@@ -94,12 +95,20 @@ class Departures:
             self.findings += migration.list_doubts()
             self._free[migration.target] -= _need(guest)
             migration.take_space()
+        elif rule == INTERRUPT and (stale := self._find_stale_lock(guest)):
+            self.findings += about(guest, stale)
         elif rule == INTERRUPT:
             self.steps.append(GuestChange(guest, "stop"))
             for migration in tried:
                 self.findings += [replace(one, warning=True) for one in list_refusals(migration.check_replication())]
         else:
             self.findings += reasons or about(guest, [Finding("", f"there is no other node for {guest.title}", _ALLOW)])
+
+    def _find_stale_lock(self, guest: Guest) -> list[Finding]:
+        """A locked guest can neither be tagged nor shut down."""
+        lock = self._view.read_status(guest).lock
+        found = find_stale_lock(guest, lock, self._view, guest.title) if lock else ()
+        return [replace(finding, pending=False) for finding in found]
 
     def _one_way(self, target: str) -> bool:
         """Whether a guest gets an identity there, with which it can only return after this node is upgraded."""

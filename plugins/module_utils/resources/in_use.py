@@ -14,6 +14,7 @@ from ..core import awaited
 from ..core.changes import Change
 from ..core.findings import Finding, listed
 from ..core.resource import Resource
+from ..guests.guest import CONTAINER, VM
 from .guest_references import GuestUse
 
 
@@ -23,7 +24,7 @@ def problems(resource: Resource, api: Api, changes: Sequence[Change]) -> Iterato
         return
     removed, declared = _guests_ahead(api)
     for key, users in resource.users(api, list(absent)).items():
-        staying = [user for user in users if _get_vmid(user) not in removed]
+        staying = [user for user in users if _get_sid(user) not in removed]
         # in a plan, each user needs a change of its own
         may_change = declared.issuperset(map(_get_vmid, staying))
         for group in [[user] for user in staying] if may_change else [staying]:
@@ -34,7 +35,7 @@ def problems(resource: Resource, api: Api, changes: Sequence[Change]) -> Iterato
 def list_file_uses(api: Api, change: Change, users: Sequence[object]) -> Iterator[Finding]:
     """For an image or a snippet that is removed. One that is absent is removed after the guests have changed."""
     removed, _declared = _guests_ahead(api)
-    staying = [user for user in users if not (change.absent and _get_vmid(user) in removed)]
+    staying = [user for user in users if not (change.absent and _get_sid(user) in removed)]
     if staying:
         problem = f"cannot be removed: used by {listed(staying)}"
         yield change.finding("", problem, pending=change.absent, awaits=_list_releases(staying[0]))
@@ -46,6 +47,10 @@ def _list_releases(user: object) -> tuple[str, ...]:
 
 def _get_vmid(user: object) -> str:
     return user.guest.vmid if isinstance(user, GuestUse) else ""
+
+
+def _get_sid(user: object) -> str:
+    return user.guest.sid if isinstance(user, GuestUse) else ""
 
 
 def _guests_ahead(api: Api) -> tuple[set[str], set[str]]:
@@ -60,7 +65,7 @@ def _guests_ahead(api: Api) -> tuple[set[str], set[str]]:
 
 
 def removed_guests(api: Api) -> set[str]:
-    """Return the VMIDs of the VMs and containers that any part of this call removes."""
+    """Return the HA IDs of the VMs and containers that any part of this call removes."""
     removed: set[str] = set()
     for part in api.forecast.parts if api.forecast else ():
         if part.name in ("vm", "container"):
@@ -69,6 +74,7 @@ def removed_guests(api: Api) -> set[str]:
 
 
 def _removed_by(part: Any) -> set[str]:
+    """Return IDs such as C(ct:101). A guest of the other kind may have taken the VMID since, and stays."""
     removed = {item.key for item in part.wanted if part.removes or part.runner.resource.gone(item.values)}
     if part.params["state"] == "overridden":
         listed_vmids = {item.key for item in part.wanted}
@@ -76,4 +82,5 @@ def _removed_by(part: Any) -> set[str]:
             vmid, _space, _name = str(consent).partition(" ")
             if vmid not in listed_vmids:
                 removed.add(vmid)
-    return removed
+    kind = VM if part.name == "vm" else CONTAINER
+    return {f"{kind.ha_prefix}:{vmid}" for vmid in removed}

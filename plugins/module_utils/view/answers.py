@@ -33,6 +33,7 @@ class Planned:
     mappings: Collection[str] = ()
     pools: Collection[str] = ()
     guests: Collection[str] = ()
+    # as IDs such as ct:101
     removed_guests: Collection[str] = ()
     # of those guests, by VMID: the node, and the memory in bytes
     memory: Mapping[str, tuple[str, int]] = field(default_factory=dict)

@@ -110,3 +110,11 @@ def test_drain_fails_if_ha_has_left_the_maintenance_at_its_end(site, monkeypatch
     monkeypatch.setattr(drain.HaMaintenance, "ask", ask)
     after(monkeypatch, drain.Drain, "_until_gone", end_maintenance)
     assert "pve1 has left the maintenance mode of the HA manager" in maintain(site)["msg"]
+
+
+def test_drain_refuses_a_stale_lock_before_any_guest_moves(site):
+    site.add_vm(101, "web", "nas", node="pve1")
+    site.add_vm(102, "files", "tank", node="pve1")
+    name = "nodes/pve1/qemu-server/102.conf"
+    site.write(name, f"lock: backup\n{site.read(name)}")
+    assert "no backup is running" in maintain(site, guests={"102": "interrupt"})["msg"] and site.writes == []

@@ -152,3 +152,18 @@ def test_replica_is_kept_if_ha_may_have_run_the_guest_there(site, monkeypatch, h
     monkeypatch.setattr(outage, "time", SimpleNamespace(time=lambda: later), raising=False)
     site.recover()
     assert bool(site.job("102-0").get("disable")) is has_rebooted
+
+
+def test_absent_container_does_not_stand_for_a_vm_with_its_vmid(site, monkeypatch):
+    def start(connect):
+        monkeypatch.setattr(batch.Connections, "client", lambda own, _runner: connect(own.module))
+        resources.main()
+
+    site.add_vm(105, "owner", "nas", node="pve1", start=False)
+    site.add_vm(101, "user", site.config(105)["scsi0"].partition(",")[0], node="pve1", start=False)
+    consents = {"allow_remove": ["101 old", "105 owner"]}
+    config = {
+        "container": {"config": [{"vmid": 101, "state": "absent"}], **consents},
+        "vm": {"config": [{"vmid": 105, "state": "absent"}], **consents},
+    }
+    assert "which VM 101 user uses" in site.run(start, config=config)["msg"] and site.writes == []

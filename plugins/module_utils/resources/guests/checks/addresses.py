@@ -52,7 +52,8 @@ def check_addresses(plans: Sequence[GuestPlan], view: ClusterView, removed: Coll
                 claims.append((plan, owner, address, path))
     if not claims:
         return
-    known = {plan.vmid for plan in plans}.union(removed, view.planned.removed_guests)
+    leaving = [guest.vmid for guest in view.guests.values() if guest.sid in view.planned.removed_guests]
+    known = {plan.vmid for plan in plans}.union(removed, leaving)
     for address, owner in _read_other_owners(view, known):
         owners.setdefault(address, []).append(owner)
     for plan, claimant, address, path in claims:

@@ -44,7 +44,7 @@ def _list_uses_afterwards(plans: Sequence[GuestPlan], view: ClusterView) -> list
     leaving, released, new_uses = set(view.planned.removed_guests), set(), []
     for plan in plans:
         if plan.is_removal:
-            leaving.add(plan.vmid)
+            leaving.add(plan.guest.sid)
         for slot in _list_released_slots(plan):
             released.add((plan.vmid, slot))
         for slot, disk in plan.to_set.disks.items():
@@ -52,7 +52,7 @@ def _list_uses_afterwards(plans: Sequence[GuestPlan], view: ClusterView) -> list
                 new_uses.append(volume_users.VolumeUse(plan.guest, slot, disk.source))
     uses = []
     for use in volume_users.list_volume_uses(view):
-        if use.guest.vmid not in leaving and (use.guest.vmid, use.slot) not in released:
+        if use.guest.sid not in leaving and (use.guest.vmid, use.slot) not in released:
             uses.append(use)
     return uses + new_uses
 
