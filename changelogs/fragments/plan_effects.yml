@@ -1,6 +1,7 @@
 ---
 minor_changes:
-  - The plan says which settings of a running guest only take effect after a restart, and between which rules a firewall rule goes.
+  - The plan says which settings of a running guest only take effect after a restart, and between which rules a firewall rule
+    goes.
   - The plan no longer says that removing mere settings destroys, such as an ACL entry, an empty group, an unused role or a VNet.
     Such a removal still needs an approval. Removing a realm, a group with members or a role in use interrupts, and so does
     disabling a user.
