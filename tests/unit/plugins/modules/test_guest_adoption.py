@@ -12,7 +12,10 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_adop
 
 @pytest.fixture
 def node(tmp_path, monkeypatch):
-    return Adopted(tmp_path, monkeypatch)
+    made = Adopted(tmp_path, monkeypatch)
+    (image,) = tmp_path.rglob("debian-13.iso")
+    image.with_name("my-cloudinit.iso").write_bytes(image.read_bytes())
+    return made
 
 
 ISO = "local:iso/my-cloudinit.iso"
