@@ -22,10 +22,7 @@ notes:
   - Make sure that the node never starts again with its old installation in this network.
   - Before the first change, the module checks that the node is offline, that the others have quorum, and that no guest,
     no Ceph daemon and no backup job depends on it.
-  - With O(recover), it refuses while an address of the node or of these guests answers, or a client has their RBD images
-    open.
-  - For a dead node, C(playbooks/recover.yml) does more. It restores guests from their backups, and can keep the node's
-    OSDs.
+  - For a dead node, C(playbooks/recover.yml) does more. It recovers the guests first, and can keep the node's OSDs.
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node
@@ -34,17 +31,6 @@ options:
     description: Name of the node to remove.
     type: str
     required: true
-  recover:
-    description:
-      - Guests of a dead node to keep, by VMID. They are not started.
-      - A guest whose disks are all on shared storages moves to this node, or to another one if this node lacks something
-        that the guest needs. A lock that a task on the dead node has left is removed.
-      - A replicated guest moves to the node that has the latest replicas of all its local disks. It loses what it wrote
-        after the last replication.
-      - A guest with a path or a PCI address of the dead node is refused, unless the path has C(shared=1).
-    type: list
-    elements: int
-    default: []
   ceph:
     description:
       - Also remove the OSDs, the monitor, the manager, the metadata server and the object gateway of a dead node from Ceph.
@@ -56,10 +42,9 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Remove a dead node, and keep two of its guests
+- name: Remove a dead node that has no guests, with its Ceph daemons
   baremetal.proxmox.node_remove:
     name: pve3
-    recover: [110, 111]
     ceph: true
 """
 
@@ -70,7 +55,6 @@ changes:
   type: list
   elements: dict
   sample:
-    - {action: recover, vmid: 110, name: web}
     - {action: remove, osd: 4}
     - {action: update, item: storage nas}
     - {action: remove, item: node pve3}

@@ -12,7 +12,7 @@ from __future__ import annotations
 import contextlib
 import re
 import shutil
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Collection, Iterator
 from typing import Any
 
 from ..api.connection import Api
@@ -25,7 +25,6 @@ from ..ceph.verdicts import inactive
 from ..cluster.membership import Membership, await_quorum, corosync_status, read_membership
 from ..core import identifiers, wording
 from ..core.changes import judge
-from ..core.effects import Declared
 from ..core.errors import InputError, ProxmoxError, Timeout
 from ..core.findings import Finding, listed
 from ..core.history import recording
@@ -33,25 +32,20 @@ from ..core.lost_node import advice
 from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..gate.checks import advise_without_quorum
-from ..guests.guest import Guest
 from ..lease.lock import held
 from ..lease.record import Record
 from ..node.files import write
 from ..node.machine import Machine
 from ..view.cluster import ClusterView
 from . import expected_votes, references, signs_of_life
-from .config_text import move_config, rewrite_config
 from .guests import Guests
 from .ha import HaMaintenance
 
 ARGUMENTS: dict[str, Any] = {
     "name": {"type": "str", "required": True},
-    "recover": {"type": "list", "elements": "int", "default": []},
     "ceph": {"type": "bool", "default": False},
 }
 _KEYS, _HOSTS = "/etc/pve/priv/authorized_keys", "/etc/pve/priv/known_hosts"
-# For some guests of a node: their new nodes by VMID, and what speaks against that
-ChooseHomes = Callable[[ClusterView, str, list[str]], tuple[dict[int, str], list[Finding]]]
 _PASSING = re.compile("peering|activating")
 
 
@@ -100,17 +94,16 @@ class Removal:
     """C(others): all nodes that a recovery removes. With them, a local storage that no other node has is removed too."""
 
     def __init__(
-        self, api: Api, machine: Machine, ceph: Ceph | None, params: dict[str, Any], others: Collection[str] = ()
+        self, api: Api, machine: Machine, ceph: Ceph | None, node: str, with_ceph: bool, others: Collection[str] = ()
     ) -> None:
         self.others = others
         self.api, self.machine, self.ceph = api, machine, ceph
-        self.node, self.recover, self.with_ceph = params["name"], set(params["recover"]), params["ceph"]
+        self.node, self.with_ceph = node, with_ceph
         self.local: Membership = await_quorum(machine, 0)
         self.daemons = Daemons(ceph, self.node) if ceph else None
         self.view = ClusterView(api, machine)
         # by VMID, the node that each guest will be on
         self.places = {int(vmid): guest.node for vmid, guest in self.view.guests.items()}
-        self.guests = [guest for guest in self.view.guests.values() if guest.node == self.node]
         self.edits: list[references.Edit] = []
 
     @property
@@ -131,7 +124,7 @@ class Removal:
 
     # -- before
 
-    def findings(self, choose_homes: ChooseHomes) -> Iterator[Finding]:
+    def findings(self) -> Iterator[Finding]:
         member = self.local.members.get(self.node)
         if self.member and member and member.online:
             yield Finding(
@@ -141,29 +134,18 @@ class Removal:
             yield from self._of_life()
         yield from self._quorum()
         yield from self._of_guests()
-        homes, findings = choose_homes(self.view, self.node, [str(vmid) for vmid in self.recover])
-        self.places |= homes
-        yield from findings
-        unplaced = [guest.title for guest in self.guests if int(guest.vmid) in set(self.recover) - set(homes)]
-        if unplaced and not (member and member.online) and all(finding.warning for finding in findings):
-            yield Finding("recover", f"no node was found for {listed(unplaced)}", "Check its configuration file")
         yield from self.dependents()
 
     def _of_life(self) -> Iterator[Finding]:
-        """Without guests to recover, a node that still runs does no harm to their data."""
+        """A node that still runs does no harm, because it has no guests."""
         addresses = signs_of_life.list_addresses(self.local, self.node)
         signs = signs_of_life.of_addresses(self.machine, dict.fromkeys(addresses, self.node))
         if signs and signs_of_life.is_installed_anew(self.machine, self.node, addresses):
             hint = f"To keep its OSDs and the volumes of its guests: {advice(self.node)}"
             yield Finding("name", f"{self.node} seems to be installed anew", hint, warning=True)
-            signs = []
-        guests = [guest for guest in self.guests if int(guest.vmid) in self.recover]
-        try:
-            signs += signs_of_life.of_guests(self.view, guests)
-        except ProxmoxError as error:
-            yield Finding("recover", error.message.rstrip("."))
+            return
         for sign in signs:
-            yield Finding("name", f"{self.node} is not off: {sign}", signs_of_life.TURN_IT_OFF, warning=not guests)
+            yield Finding("name", f"{self.node} is not off: {sign}", "Turn it off, or repair its links", warning=True)
 
     def dependents(self) -> Iterator[Finding]:
         yield from self._of_ceph()
@@ -184,13 +166,13 @@ class Removal:
             yield Finding("", "the cluster has a QDevice", hint, warning=True)
 
     def _of_guests(self) -> Iterator[Finding]:
-        known = {guest.config_file for guest in self.guests}
+        guests = [guest for guest in self.view.guests.values() if guest.node == self.node]
+        known = {guest.config_file for guest in guests}
         for path in sorted(set(self._configs()) - known):
             yield Finding("", f"{path} is the configuration of a guest", "Move it to another node or out of /etc/pve")
-        for guest in self.guests:
-            if int(guest.vmid) not in self.recover:
-                hint = f"Migrate it before the node is shut down, or list it in recover. If the node is dead: {advice(self.node)}"
-                yield Finding("", f"{guest.title} is still on {self.node}", hint)
+        for guest in guests:
+            hint = f"Migrate it before the node is shut down. If the node is dead: {advice(self.node)}"
+            yield Finding("", f"{guest.title} is still on {self.node}", hint)
 
     def _configs(self) -> list[str]:
         """From the files, because the API may not list every guest."""
@@ -251,9 +233,6 @@ class Removal:
             state.steps.pop(self.node, None)
         if self.node in self.view.list_drained_by_ha():
             HaMaintenance(self.api, self.machine.cli, self.node).ask("disable")
-        for guest in self.guests:
-            rewrite_config(self.machine, guest, {})
-            move_config(self.machine, guest, self.places[int(guest.vmid)])
         if self.ceph and self.daemons:
             self._forget_ceph(self.ceph, self.daemons)
         for edit in self.edits:
@@ -294,20 +273,12 @@ class Removal:
         ceph_conf.edit(self.machine.root, change)
 
     def summary(self) -> list[dict[str, Any]]:
-        found = list(map(self._recovered, self.guests))
         osds = self.daemons.osds if self.daemons else []
-        found += [wording.entry({"action": "remove", "osd": number}, "remove", f"osd.{number}") for number in osds]
+        found = [wording.entry({"action": "remove", "osd": number}, "remove", f"osd.{number}") for number in osds]
         return [*found, *(edit.summary() for edit in self.edits), wording.item("remove", f"node {self.node}")]
 
-    def _recovered(self, guest: Guest) -> Declared:
-        values = {"action": "recover", "vmid": int(guest.vmid), "name": guest.name or None}
-        home = self.places[int(guest.vmid)]
-        if home == self.machine.hostname:
-            return wording.guest(values, "recover")
-        return wording.guest({**values, "to": home}, "recover", place=f"to {home}")
 
-
-def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None, choose_homes: ChooseHomes) -> dict[str, Any]:
+def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
     identifiers.require("name", module.params["name"], identifiers.NODE, f"a node name ({identifiers.NODE_MEANING})")
     if module.params["name"] == machine.hostname:
         raise InputError(f"name: a node cannot remove itself. Run the module on another node than {machine.hostname}.")
@@ -316,10 +287,10 @@ def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None, choose_
         if module.check_mode
         else held(machine, f"removal of {module.params['name']}", alone=True)
     ):
-        removal = Removal(api, machine, ceph, module.params)
+        removal = Removal(api, machine, ceph, module.params["name"], module.params["ceph"])
         if not removal.is_due:
             return {"changed": False, "changes": []}
-        judge(module, removal.findings(choose_homes))
+        judge(module, removal.findings())
         if not module.check_mode:
             recording.announce(f"remove node {removal.node}")
             removal.apply()

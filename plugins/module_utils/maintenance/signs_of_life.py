@@ -96,16 +96,6 @@ def of_images(view: ClusterView, guest: Guest) -> Iterator[Watcher]:
                 yield Watcher(address, disk.volume, guest.title)
 
 
-def of_guests(view: ClusterView, guests: Collection[Guest]) -> list[str]:
-    """Raises ProxmoxError if Ceph does not tell."""
-    owners = {address: guest.title for guest in guests for address in list_guest_addresses(view.read_settings(guest))}
-
-    def list_watchers() -> list[Watcher]:
-        return [watcher for guest in guests for watcher in of_images(view, guest)]
-
-    return of_addresses(view.machine, owners) or list_lasting(list_watchers, None)
-
-
 def list_lasting(list_watchers: Callable[[], Sequence[Watcher]], ceph: Ceph | None) -> list[str]:
     """Return the watchers that do not time out.
 

@@ -13,7 +13,6 @@ from math import inf
 
 from ..core.errors import ProxmoxError
 from ..core.findings import Invalid, listed
-from ..guests.devices import find_storage
 from ..guests.guest import Guest
 from ..guests.needs import Needs
 from ..lease.losses import Affected
@@ -99,7 +98,7 @@ class Candidates:
 
     def _choose_backup(self) -> backups.Choice:
         is_shared = all(self._view.get_storage(disk.storage).is_shared for disk in self._disks.values())
-        if is_shared or self._outage.request.only_moves:
+        if is_shared:
             return backups.Choice()
         own = Saved(self._guest.kind.type, self._view.read_file(self._guest))
         return backups.choose(self._catalog, int(self._guest.vmid), own, self._outage.request.nodes)
@@ -165,8 +164,7 @@ class Candidates:
         """Its local volumes are the business of C(Copies), and of the restore if it has one."""
         needs = Needs.of_config(self._guest, self._config)
         shared = {name for name in needs.storages if self._view.get_storage(name).is_shared}
-        starts = not self._outage.request.only_moves
-        needs = replace(needs, storages=shared - self._outage.reviving_storages, starts=starts, is_down=True)
+        needs = replace(needs, storages=shared - self._outage.reviving_storages, starts=True, is_down=True)
         if backup := self.choice.backup:
             saved = self._catalog.saved(backup)
             with contextlib.suppress(Invalid):
@@ -178,18 +176,12 @@ class Candidates:
     def _judge(self, candidate: Candidate) -> None:
         ignored = ["newer data"] if candidate.needs_backup else ["newer data", "space"]
         # the listing of a CephFS hangs while its Ceph is down
-        has_shared = any(self._view.get_storage(find_storage(volume)).is_shared for volume in self.needs.snippets)
-        if self._outage.is_ceph_silent or (self._outage.request.only_moves and has_shared):
+        if self._outage.is_ceph_silent:
             ignored.append("snippet")
-        is_defined = all(self._view.get_storage(name).is_defined_for(candidate.node) for name in self.needs.storages)
         for obstacle in list_obstacles(self._view, self.needs, candidate.node, ignored):
             text = str(obstacle.as_finding())
-            if self._outage.request.only_moves:
-                is_blocking = obstacle.kind == "path" or (obstacle.kind == "storage" and not is_defined)
-            else:
-                # on a node that is online, the user can add a snippet, or take it out of the guest
-                is_blocking = obstacle.kind == "memory" or (obstacle.is_certain and obstacle.kind != "snippet")
-            if is_blocking:
+            # on a node that is online, the user can add a snippet, or take it out of the guest
+            if obstacle.kind == "memory" or (obstacle.is_certain and obstacle.kind != "snippet"):
                 candidate.obstacles.append(text)
                 candidate.is_barred |= obstacle.kind in ("path", "memory", "HA rule")
             elif obstacle.kind == "space":

@@ -60,9 +60,7 @@ class NodeRemoval:
         return found
 
     def _prepare(self, node: str) -> Removal:
-        options = {"name": node, "recover": [], "ceph": True}
-        removal = Removal(self._outage.api, self._outage.machine, self._ceph, options, others=self._nodes)
-        removal.guests = []
+        removal = Removal(self._outage.api, self._outage.machine, self._ceph, node, with_ceph=True, others=self._nodes)
         removal.places |= {int(rescue.guest.vmid): rescue.node for rescue in self._rescues}
         return removal
 

@@ -22,10 +22,7 @@ from ..view.replication import Job
 
 @dataclass(frozen=True)
 class Request:
-    """The options of M(baremetal.proxmox.node_recover). C(is_rejoining): the nodes have a new boot disk.
-
-    C(only_moves): for M(baremetal.proxmox.node_remove), which neither restores nor starts a guest.
-    """
+    """The options of M(baremetal.proxmox.node_recover). C(is_rejoining): the nodes have a new boot disk."""
 
     nodes: Sequence[str]
     guests: Collection[str] = ()
@@ -37,7 +34,6 @@ class Request:
     storages: Mapping[str, str] = field(default_factory=dict)
     remove: Collection[str] = ()
     is_rejoining: bool = False
-    only_moves: bool = False
     workers: int = 4
     timeout: int = 600
 

@@ -14,8 +14,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import replace
 from functools import cached_property
 
-from ..core.findings import Finding, listed
-from ..core.lost_node import advice
+from ..core.findings import listed
 from ..guests.config import Section
 from ..guests.devices import Disk
 from ..guests.guest import VM, Guest
@@ -26,11 +25,10 @@ from ..resources.backups.catalog import Backup, Catalog
 from ..resources.guests.placement import Placement
 from ..restores.planning import Job
 from ..restores.space import Layout, Space
-from ..view.cluster import ClusterView
 from ..view.fit import Obstacle, take_space
 from .candidates import Candidate, Candidates
 from .copies import DISK, Copies, Copy, list_data_disks
-from .outage import Outage, Request
+from .outage import Outage
 from .rescue import KEEP, MOVE, RESTORE, STAY, Rescue
 
 _NAME_IT = "To go on all the same, list it in the option guests"
@@ -56,7 +54,7 @@ class Planner:
     def plan(self, guest: Guest, start: bool, affected: Affected | None) -> Rescue:
         """C(affected): what an earlier run has recorded."""
         config = self._view.read_settings(guest)
-        if config.lock in ("create", "destroyed") and not self._request.only_moves:
+        if config.lock in ("create", "destroyed"):
             return Rescue(guest, STAY, guest.node, remarks=[f"It is incomplete (lock: {config.lock})"])
         if self._outage.will_be_online(guest.node) and self.is_intact(guest):
             kept = Rescue(guest, KEEP, guest.node, dict.fromkeys(list_data_disks(config), Copy(DISK)), start=start)
@@ -116,9 +114,8 @@ class Planner:
         equal = {
             candidate.node: candidate for candidate in usable if (candidate.rank, candidate.burden) == (rank, burden)
         }
-        preferred = self._outage.machine.hostname if self._request.only_moves else guest.node
-        if preferred in equal:
-            return equal[preferred]
+        if guest.node in equal:
+            return equal[guest.node]
         full = [node for node in equal if self._free_memory.get(node, 0) < config.memory]
         # its job would have no target on the node of an outdated replica
         avoided = full if len(full) < len(equal) and full else self._view.list_job_targets(guest.vmid)
@@ -140,8 +137,6 @@ class Planner:
             else:
                 rescue.lost = [*rescue.lost, slot]
         rescue.sources = sources
-        if self._request.only_moves:
-            return
         if rescue.action == MOVE:
             rescue.edits |= dict.fromkeys(rescue.lost)
             self._revert_pending_disks(rescue)
@@ -195,21 +190,3 @@ class Planner:
             rescue.remarks.append(f"It is not started, because {rescue.node} has too little free memory. {_NAME_IT}")
         else:
             self._free_memory[rescue.node] -= config.memory
-
-
-def choose_homes(view: ClusterView, node: str, vmids: list[str]) -> tuple[dict[int, str], list[Finding]]:
-    """For the option C(recover) of M(baremetal.proxmox.node_remove), which only moves configurations."""
-    outage = Outage(view, Request([node], guests=vmids, only_moves=True))
-    homes, findings, planner = {}, [], Planner(outage)
-    for guest in outage.guests.values():
-        if guest.node != node or guest.vmid not in vmids or view.is_online(node):
-            continue
-        rescue = planner.plan(guest, False, None)
-        if rescue.action == MOVE and not rescue.lost:
-            homes[int(guest.vmid)] = rescue.node
-            if rescue.remarks or outage.has_local_volumes(guest):
-                findings.append(Finding("recover", str(rescue), warning=True))
-        else:
-            hint = f"Keep the disks of {node}. {advice(node)}, which also looks for backups"
-            findings.append(Finding("recover", str(replace(rescue, action=STAY, node=node)), hint))
-    return homes, findings

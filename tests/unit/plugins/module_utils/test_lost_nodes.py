@@ -8,7 +8,7 @@ import json
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, ProxmoxError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, NotInstalled, ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.config import GuestConfig
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import KINDS, Guest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
@@ -70,6 +70,8 @@ def test_only_a_missing_image_has_no_watcher_without_an_answer(tmp_path):
     assert watchers(failing("rbd: error opening image vm-110-disk-0: (2) No such file or directory")) == []
     with pytest.raises(ProxmoxError, match="cannot tell"):
         watchers(failing("rbd: couldn't connect to the cluster!"))
+    with pytest.raises(ProxmoxError, match="rbd is not installed"):
+        watchers(machine_with(tmp_path, lambda _line: NotInstalled("rbd"))[0])
 
 
 def test_addresses_that_any_machine_has_are_no_sign():

@@ -16,7 +16,6 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.operations impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_maintenance import NodeMaintenance
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_remove import NodeRemove
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.lost_node import STORAGES, LossSite
 from pvestandin import guests, maintenance, peers
 
@@ -93,10 +92,6 @@ class Rack(LossSite):
         with self._monkeypatch.context() as there:
             there.setattr(self.machine, "hostname", "pve3")
             return self.run(lambda connect: NodeMaintenance(connect, lambda _module: None).run(), **options)
-
-    def remove(self, *recover):
-        options = {"name": "pve3", "recover": list(recover)}
-        return self.run(lambda connect: NodeRemove(connect, lambda _module: None).run(), **options)
 
     def power(self, state, **options):
         self.put("pve1", "usr/bin/pveversion")

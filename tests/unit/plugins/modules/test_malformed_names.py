@@ -152,7 +152,7 @@ def test_client_sends_no_malformed_path():
 @pytest.mark.parametrize("good", ["pve1", "pve3"])
 def test_names_of_node_remove(api, tmp_path, monkeypatch, good):
     test_node_remove.with_dead_node(api, tmp_path, monkeypatch)
-    refuses(api.pve, good, lambda name: test_node_remove.run(api, name=name, recover=[130]), lambda: api.writes)
+    refuses(api.pve, good, lambda name: test_node_remove.run(api, name=name), lambda: api.writes)
 
 
 @pytest.mark.slow

@@ -26,26 +26,26 @@ from .lost_node import HOUR
 # A node is where the guest ends up without a word about the situation. With "!", the module names it.
 # "no": it refuses, and writes nothing. "-": the situation does not concern it.
 TABLE = """
-situation   vm    container  vm_on  ha     migrate  all_of  drain  restore  restore_on  recover  remove
-nothing     pve1  pve1       pve1   pve3   pve1     pve1    pve1   pve1     pve1        pve1     pve1
-unknown     -     -          pve1   -      pve1     pve1    no     -        pve1        pve1     pve1
-replicas    -     -          -      -      -        -       -      -        -           pve2     pve2
-maintenance pve2  -          no     -      no       pve2    pve2   pve2     no          pve2     pve2
-newer_data  -     -          -      -      no       pve2    pve2   -        -           -        -
-HA_rule     -     -          -      -      no       pve2    pve2   -        -           -        pve2
-path        -     -          -      pve3!  no       no      no     -        -           pve3!    no
-storage     pve2  -          no     pve3!  no       pve2    pve2   pve2     no          pve2     pve2
-space       -     -          -      -      pve1!    pve2    -      pve2     pve1!       pve2     -
-bridge      pve2  pve2       pve1!  pve3!  no       pve2    pve2   pve2     pve1!       pve2     pve2
-VLAN        pve2  pve2       pve1!  pve3!  no       pve2    pve2   pve2     pve1!       pve2     pve2
-mapping     pve2  -          pve1!  pve3!  no       pve2    -      pve2     pve1!       pve2     pve2
-device      pve2  -          pve1!  pve3!  pve1!    pve2    -      pve2     pve1!       pve2     pve2
-snippet     pve2  -          pve1!  pve3!  no       pve2    pve2   pve2     pve1!       pve2     pve2
-taken_VLAN  pve2  -          -      pve3!  no       pve2    pve2   -        -           pve2     -
-CPU         -     -          -      pve3!  no       pve2    pve2   -        -           pve1     -
-memory      pve2  -          pve1!  pve3!  pve1!    pve2    pve2   pve2     pve1!       pve2     pve2
-backup_job  -     -          -      pve3!  no       pve2    pve2   -        -           -        -
-made_up     pve2  -          -      pve3!  no       -       pve2   -        -           pve2     -
+situation   vm    container  vm_on  ha     migrate  all_of  drain  restore  restore_on  recover
+nothing     pve1  pve1       pve1   pve3   pve1     pve1    pve1   pve1     pve1        pve1
+unknown     -     -          pve1   -      pve1     pve1    no     -        pve1        pve1
+replicas    -     -          -      -      -        -       -      -        -           pve2
+maintenance pve2  -          no     -      no       pve2    pve2   pve2     no          pve2
+newer_data  -     -          -      -      no       pve2    pve2   -        -           -
+HA_rule     -     -          -      -      no       pve2    pve2   -        -           -
+path        -     -          -      pve3!  no       no      no     -        -           pve3!
+storage     pve2  -          no     pve3!  no       pve2    pve2   pve2     no          pve2
+space       -     -          -      -      pve1!    pve2    -      pve2     pve1!       pve2
+bridge      pve2  pve2       pve1!  pve3!  no       pve2    pve2   pve2     pve1!       pve2
+VLAN        pve2  pve2       pve1!  pve3!  no       pve2    pve2   pve2     pve1!       pve2
+mapping     pve2  -          pve1!  pve3!  no       pve2    -      pve2     pve1!       pve2
+device      pve2  -          pve1!  pve3!  pve1!    pve2    -      pve2     pve1!       pve2
+snippet     pve2  -          pve1!  pve3!  no       pve2    pve2   pve2     pve1!       pve2
+taken_VLAN  pve2  -          -      pve3!  no       pve2    pve2   -        -           pve2
+CPU         -     -          -      pve3!  no       pve2    pve2   -        -           pve1
+memory      pve2  -          pve1!  pve3!  pve1!    pve2    pve2   pve2     pve1!       pve2
+backup_job  -     -          -      pve3!  no       pve2    pve2   -        -           -
+made_up     pve2  -          -      pve3!  no       -       pve2   -        -           pve2
 """
 HEAD, *ROWS = (line.split() for line in TABLE.strip().splitlines())
 CASES = [(row[0], *cell) for row in ROWS for cell in zip(HEAD[1:], row[1:], strict=True) if cell[1] != "-"]
@@ -207,7 +207,7 @@ def ask(rack, module, item):
     new = {"vmid": 200, "memory": 64, "networks": {"net0": {"bridge": "vmbr0"}}, **item}
     if module.startswith(("restore", "recover")):
         rack.back_up(101)
-    if module in ("recover", "remove"):
+    if module == "recover":
         (rack.pve / "nodes/pve3/qemu-server/903.conf").unlink()
         rack.kill("pve3")
     container = new | {"ostemplate": TEMPLATE, "rootfs": {"storage": "nas", "size": "1G"}}
@@ -223,7 +223,6 @@ def ask(rack, module, item):
         "restore": lambda: (rack.restore({"vmid": 101, "new_vmid": 200}), 200),
         "restore_on": lambda: (rack.restore({"vmid": 101, "new_vmid": 200, "node": "pve1"}), 200),
         "recover": lambda: (rack.recover(), 101),
-        "remove": lambda: (rack.remove(101), 101),
     }[module]()
 
 

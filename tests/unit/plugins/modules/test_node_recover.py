@@ -147,7 +147,7 @@ def test_the_node_has_the_storage_and_the_lock_is_gone(site):
     assert (site.node_of(101), site.runs(101), site.config(101)["ide2"]) == ("pve2", True, "none,media=cdrom")
 
 
-@pytest.mark.parametrize("line", ["hostpci0: 0000:01:00.0", "lock: create", "memory: 99999999"])
+@pytest.mark.parametrize("line", ["hostpci0: 0000:01:00.0", "scsi1: /dev/sdb", "lock: create", "memory: 99999999"])
 def test_what_cannot_run_elsewhere_stays(site, line):
     site.write("nodes/pve3/qemu-server/101.conf", f"name: cloud\nscsi0: nas:101/vm-101-disk-0.raw,size=1M\n{line}\n")
     site.kill("pve3")

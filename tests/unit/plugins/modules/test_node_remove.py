@@ -14,7 +14,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, NotInstalled
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import answers, removal, signs_of_life
@@ -33,12 +32,12 @@ from pvestandin import cluster
 FILES = {
     "corosync.conf": conf(1, 1, 2, 3),
     "nodes/pve3/lrm_status": "{}",
-    "nodes/pve3/qemu-server/130.conf": "name: shop\nscsi0: nas:130/vm-130-disk-0.raw,size=8G\n",
     "storage.cfg": "dir: nas\n\tpath /var/lib/vz\n\tshared 1\n\tcontent images\n\tnodes pve1,pve3\n",
     "priv/authorized_keys": "ssh-rsa AAAA root@pve1\nssh-rsa BBBB root@pve3\n",
     "priv/known_hosts": "pve3 ssh-rsa BBBB\npve33 ssh-rsa CCCC\n",
     "replication.cfg": "local: 110-0\n\ttarget pve3\n\tsource pve1\n",
 }
+GUEST = "nodes/pve3/qemu-server/130.conf", "name: shop\nscsi0: nas:130/vm-130-disk-0.raw,size=8G\n"
 PLACES = "ha/rules.cfg", "node-affinity: near\n\tnodes pve1:2,pve3\n\tresources vm:110\n"
 
 
@@ -69,18 +68,16 @@ def run(api: StandIn, fake: FakeCeph | None = None, **arguments: Any) -> dict[st
 def test_nothing_names_it_afterwards(api: StandIn) -> None:
     api.write(*PLACES)
     api.write("ha/resources.cfg", "vm: 110\n")
-    predicted = run(api, recover=[130], check=True)
+    predicted = run(api, check=True)
     assert api.writes == []
-    result = run(api, recover=[130])
+    result = run(api)
     assert result["changes"] == predicted["changes"]
-    assert [one.get("item") or one["vmid"] for one in result["changes"]] == [
-        130,
+    assert [one["item"] for one in result["changes"]] == [
         "storage nas",
         "HA rule near",
         "replication job 110-0",
         "node pve3",
     ]
-    assert api.read("nodes/pve1/qemu-server/130.conf") == FILES["nodes/pve3/qemu-server/130.conf"]
     left = {
         str(path.relative_to(api.pve))
         for path in api.pve.rglob("*")
@@ -92,6 +89,7 @@ def test_nothing_names_it_afterwards(api: StandIn) -> None:
 
 
 def test_what_depends_on_it_is_told_first(api: StandIn) -> None:
+    api.write(*GUEST)
     members = json.loads(api.read(".members"))
     members["nodelist"]["pve3"]["online"] = 1
     api.write(".members", json.dumps(members))
@@ -100,7 +98,7 @@ def test_what_depends_on_it_is_told_first(api: StandIn) -> None:
     result = run(api)
     assert api.writes == []
     assert sorted(result["problems"]) == [
-        "VM 130 shop is still on pve3. Migrate it before the node is shut down, or list it in recover."
+        "VM 130 shop is still on pve3. Migrate it before the node is shut down."
         " If the node is dead: Run 'ansible-playbook playbooks/recover.yml -e pve_recover_node=pve3 --check'",
         "name: pve3 is online. Shut it down, and make sure that it never starts again as it is",
         "the backup job night only runs on pve3. Change or remove it first",
@@ -111,7 +109,7 @@ def test_what_depends_on_it_is_told_first(api: StandIn) -> None:
 def test_one_of_two_nodes_has_no_quorum(api: StandIn, monkeypatch: Any) -> None:
     quorum = {"quorate": False, "total": 1, "qdevice": None}
     monkeypatch.setattr(removal, "corosync_status", lambda _machine: ([], quorum))
-    assert "If they are dead, run 'pvecm expected 1' on this one" in run(api, recover=[130])["msg"]
+    assert "If they are dead, run 'pvecm expected 1' on this one" in run(api)["msg"]
 
 
 def test_directory_mappings_and_sdn(api: StandIn) -> None:
@@ -120,7 +118,7 @@ def test_directory_mappings_and_sdn(api: StandIn) -> None:
     api.write("mapping/directory.cfg", "data\n\tmap node=pve1,path=/usr\n\tmap node=pve3,path=/usr\n")
     api.write("sdn/zones.cfg", "simple: lab\n\tnodes pve1,pve3\n\nsimple: web\n\tnodes pve1\n")
     api.write("sdn/controllers.cfg", "bgp: bgppve3\n\tasn 65000\n\tnode pve3\n\tpeers 192.0.2.1\n")
-    result = run(api, recover=[130])
+    result = run(api)
     assert {"action": "update", "item": "dir mapping data"} in result["changes"]
     assert api.read("mapping/directory.cfg") == "data\n\tmap node=pve1,path=/usr\n\n"
     assert result["warnings"] == [
@@ -131,33 +129,25 @@ def test_directory_mappings_and_sdn(api: StandIn) -> None:
 
 def test_fabric_that_names_the_node_is_reported(api: StandIn) -> None:
     api.write("sdn/fabrics.cfg", "wireguard_fabric: vpn\n\nwireguard_node: vpn_pve3\n\trole internal\n")
-    assert run(api, recover=[130], check=True)["warnings"] == [
+    assert run(api, check=True)["warnings"] == [
         "the SDN fabric vpn names pve3. Remove it from there afterwards, in the inventory if it is there."
     ]
 
 
-def test_local_disks_are_lost(api: StandIn) -> None:
-    api.write("nodes/pve3/qemu-server/130.conf", "name: shop\nscsi0: tank:vm-130-disk-0,size=8G\n")
-    message = run(api, recover=[130])["msg"]
-    assert "recover: VM 130 shop stays down on pve3. Cannot be saved: scsi0" in message
-    assert "playbooks/recover.yml -e pve_recover_node=pve3 --check" in message
+def test_dead_node_with_a_guest_needs_a_recovery(api):
+    api.write(*GUEST)
+    assert "playbooks/recover.yml -e pve_recover_node=pve3 --check" in run(api)["msg"]
+    assert (api.writes, api.read(GUEST[0])) == ([], GUEST[1])
 
 
-def test_a_guest_goes_to_a_node_with_its_storage_and_loses_its_lock(api):
-    api.write("storage.cfg", FILES["storage.cfg"].replace("pve1,pve3", "pve2,pve3"))
-    api.write("nodes/pve3/qemu-server/130.conf", f"lock: backup\n{FILES['nodes/pve3/qemu-server/130.conf']}")
-    (api.pve / "nodes/pve2/qemu-server").mkdir(parents=True, exist_ok=True)
-    assert run(api, recover=[130])["changes"][0]["to"] == "pve2"
-    assert api.read("nodes/pve2/qemu-server/130.conf") == FILES["nodes/pve3/qemu-server/130.conf"]
-
-
-@pytest.mark.parametrize("is_new", [False, True])
-def test_no_guest_is_recovered_from_a_node_that_answers(api, monkeypatch, is_new):
+@pytest.mark.parametrize(
+    ("is_new", "text"), [(False, "pve3 is not off: 192.0.2.3 of pve3 answers a ping"), (True, "installed anew")]
+)
+def test_node_that_answers_is_reported(api, monkeypatch, is_new, text):
     monkeypatch.setattr(answers, "probe", lambda _machine, addresses: dict.fromkeys(addresses, "answers a ping"))
     monkeypatch.setattr(signs_of_life, "is_installed_anew", lambda *_arguments: is_new)
-    result = run(api, recover=[130])
-    assert ("pve3 is not off: 192.0.2.3 of pve3 answers a ping" in result.get("msg", "")) is not is_new
-    assert (api.pve / "nodes/pve3/qemu-server/130.conf").exists() is not is_new
+    warning = run(api, check=True)["warnings"][0]
+    assert text in warning
 
 
 def test_ceph_without_the_node(api: StandIn) -> None:
@@ -178,11 +168,11 @@ def test_ceph_without_the_node(api: StandIn) -> None:
         "auth rm entity=mds.pve3": None,
         "auth rm entity=client.rgw.pve3": None,
     }
-    assert "ceph: Ceph has osd.4, the monitor pve3 on pve3" in run(api, FakeCeph(answers), recover=[130])["msg"]
-    refused = run(api, FakeCeph(answers), recover=[130], ceph=True)
+    assert "ceph: Ceph has osd.4, the monitor pve3 on pve3" in run(api, FakeCeph(answers))["msg"]
+    refused = run(api, FakeCeph(answers), ceph=True)
     assert "ceph: data would be lost: 9 undersized+peered" in refused["msg"]
     answers["status"] = {"pgmap": {"num_pgs": 9, "pgs_by_state": [{"state_name": "active+undersized", "count": 9}]}}
-    assert run(api, FakeCeph(answers), recover=[130], ceph=True)["changed"]
+    assert run(api, FakeCeph(answers), ceph=True)["changed"]
     assert api.read("ceph.conf") == "[global]\n\tfsid = a\n\tmon_host = 192.0.2.1 192.0.2.2\n\n"
 
 
@@ -202,7 +192,7 @@ def test_daemons_that_ceph_still_uses_are_kept(api, up, quorum, problem):
         "status": {"pgmap": {"num_pgs": 9, "pgs_by_state": [{"state_name": "active+clean", "count": 9}]}},
         "quorum_status": {"quorum_names": quorum, "monmap": {"mons": mons}},
     }
-    (found,) = run(api, FakeCeph(answers), recover=[130], ceph=True)["problems"]
+    (found,) = run(api, FakeCeph(answers), ceph=True)["problems"]
     assert problem in found
     assert api.writes == []
 
@@ -237,12 +227,12 @@ def with_pools(state: str) -> FakeCeph:
 
 
 def test_preview_names_the_pools_that_stay_degraded(api: StandIn) -> None:
-    (warning,) = run(api, with_pools("active+undersized"), recover=[130], ceph=True, check=True)["warnings"]
+    (warning,) = run(api, with_pools("active+undersized"), ceph=True, check=True)["warnings"]
     assert "the pools vms, bulk cannot regain their copies until 3 nodes have OSDs" in warning
 
 
 def test_refusal_names_the_blocked_pools_and_the_command(api: StandIn) -> None:
-    refusal = run(api, with_pools("undersized+peered"), recover=[130], ceph=True)["msg"]
+    refusal = run(api, with_pools("undersized+peered"), ceph=True)["msg"]
     assert "run: ceph osd pool set vms min_size 1. The pool bulk needs the OSDs of 2 nodes" in refusal
 
 
@@ -252,7 +242,7 @@ def test_placement_groups_that_are_peering_are_awaited(api: StandIn, monkeypatch
     fake = with_pools("remapped+peering")
     active = with_pools("active+undersized").answers["status"]
     fake.answers["status"] = Then(fake.answers["status"], active, active)
-    assert not run(api, fake, recover=[130], ceph=True, check=True)["failed"]
+    assert not run(api, fake, ceph=True, check=True)["failed"]
 
 
 def test_mon_host_loses_a_monitor_that_has_left_the_map(api: StandIn) -> None:
@@ -260,7 +250,7 @@ def test_mon_host_loses_a_monitor_that_has_left_the_map(api: StandIn) -> None:
     other = "[mon.pve2]\n\tpublic_addr = 192.0.2.2\n\n"
     common = "[global]\n\tfsid = a\n\tmon_host = 192.0.2.1 192.0.2.2{}\n\n"
     api.write("ceph.conf", common.format(" 192.0.2.3 2001:db8::3") + other + "[mon.pve3]\n\tpublic_addr = 192.0.2.3\n")
-    assert run(api, with_pools("active+undersized"), recover=[130], ceph=True)["changed"]
+    assert run(api, with_pools("active+undersized"), ceph=True)["changed"]
     assert api.read("ceph.conf") == common.format("") + other
 
 
@@ -273,7 +263,7 @@ def test_removal_needs_the_lock(api, monkeypatch):
     monkeypatch.setenv(VARIABLE, Run("ours", "bob", "desk").encode())
     with Record(flow.Machine()).edit() as state:
         state.holder = Holder("theirs", "alice", "upgrade", time.time(), time.time(), "desk")
-    assert "held by alice" in run(api, recover=[130])["msg"]
+    assert "held by alice" in run(api)["msg"]
     assert (api.writes, api.read("nodes/pve3/lrm_status")) == ([], "{}")
 
 
@@ -291,67 +281,12 @@ def test_ceph_forgets_a_node_whose_daemons_are_gone(api: StandIn) -> None:
             "auth rm entity=client.rgw.pve3": None,
         }
     )
-    assert run(api, fake, recover=[130])["changed"]
+    assert run(api, fake)["changed"]
     assert "osd crush rm name=pve3" in fake.calls
 
 
-def replicated(api, monkeypatch, **replicas):
-    """VM 130 has two local disks, and a job to each of these nodes, which have the disks with these numbers."""
-    api.write("storage.cfg", "zfspool: tank\n\tpool tank\n\tcontent images\n")
-    disks = "".join(f"scsi{number}: tank:vm-130-disk-{number},size=8G\n" for number in (0, 1))
-    api.write("nodes/pve3/qemu-server/130.conf", f"name: shop\n{disks}\n[old]\nscsi5: gone:vm-130-disk-5\n")
-    jobs = [f"local: 130-{number}\n\ttarget {node}\n\tsource pve3\n" for number, node in enumerate(replicas)]
-    api.write("replication.cfg", "\n".join(jobs))
-    (api.pve / "nodes/pve2/qemu-server").mkdir(parents=True, exist_ok=True)
-    real = api.send
-
-    def send(method, path, params, timeout):
-        if path.endswith("/storage/tank/content"):
-            return [{"volid": f"tank:vm-130-disk-{number}"} for number in replicas.get(path.split("/")[2], ())]
-        return real(method, path, params, timeout)
-
-    monkeypatch.setattr(api, "send", send)
-
-
-@pytest.mark.parametrize(
-    ("replicas", "home", "job"),
-    [
-        ({"pve1": [0, 1]}, "pve1", 0),
-        ({"pve2": [0, 1]}, "pve2", 0),
-        ({"pve2": [0, 1], "pve1": [0, 1]}, "pve1", 1),
-        ({"pve1": [0], "pve2": [0, 1]}, "pve2", 1),
-    ],
-)
-def test_guest_moves_to_its_replica(api, monkeypatch, replicas, home, job):
-    replicated(api, monkeypatch, **replicas)
-    before = api.read("nodes/pve3/qemu-server/130.conf")
-    result = run(api, recover=[130])
-    assert api.read(f"nodes/{home}/qemu-server/130.conf") == before
-    assert result["changes"][0].get("to", "pve1") == home
-    assert f"on {home}, from a replica" in result["warnings"][0]
-    assert api.writes == [
-        ("DELETE", f"/cluster/replication/130-{job}", {"force": "1"}),
-        ("DELETE", "/cluster/config/nodes/pve3", {}),
-    ]
-
-
-@pytest.mark.parametrize(
-    ("replicas", "problem"),
-    [
-        ({"pve1": [0]}, "Cannot be saved: scsi1"),
-        ({"pve1": []}, "No copy of it has survived"),
-        ({"pve2": [0, 1]}, "pve2 may have tank:vm-130-disk-0, but it is offline"),
-    ],
-)
-def test_unusable_replica_is_refused(api, monkeypatch, replicas, problem):
-    replicated(api, monkeypatch, **replicas)
-    api.write(".members", api.read(".members").replace('"id": 2, "online": 1', '"id": 2, "online": 0'))
-    assert problem in run(api, recover=[130])["msg"]
-    assert api.writes == []
-    assert api.read("nodes/pve3/qemu-server/130.conf")
-
-
 def test_guest_that_the_api_does_not_list_is_kept(api, monkeypatch):
+    api.write(*GUEST)
     monkeypatch.setattr(removal.ClusterView, "guests", {})
     assert "/etc/pve/nodes/pve3/qemu-server/130.conf is the configuration of a guest" in run(api)["msg"]
     assert api.writes == []
@@ -359,50 +294,11 @@ def test_guest_that_the_api_does_not_list_is_kept(api, monkeypatch):
 
 def test_guest_that_arrives_during_the_removal_is_kept(api, monkeypatch):
     monkeypatch.setattr(removal, "_remove_lines", lambda *_arguments: api.write("nodes/pve3/lxc/140.conf", "a: 1"))
-    assert "/etc/pve/nodes/pve3 was kept" in run(api, recover=[130])["msg"]
+    assert "/etc/pve/nodes/pve3 was kept" in run(api)["msg"]
     assert api.read("nodes/pve3/lxc/140.conf") == "a: 1"
-
-
-def test_replica_of_a_disabled_job_is_passed_over(api, monkeypatch):
-    replicated(api, monkeypatch, pve1=[0, 1], pve2=[0, 1])
-    api.write("replication.cfg", api.read("replication.cfg").replace("pve1\n", "pve1\n\tdisable 1\n"))
-    assert run(api, recover=[130])["changes"][0]["to"] == "pve2"
-
-
-@pytest.mark.parametrize(
-    ("line", "refused"),
-    [
-        ("scsi1: /dev/sdb", True),
-        ("hostpci0: 01:00", True),
-        ("scsi1: /dev/a,shared=1", False),
-        ("hostpci0: mapping=gpu", False),
-    ],
-)
-def test_guest_gets_no_disk_of_the_surviving_node(api, line, refused):
-    api.write("nodes/pve3/qemu-server/130.conf", f"name: shop\n{line}\n")
-    result = run(api, recover=[130])
-    assert ("would be another disk" in result.get("msg", ""), api.writes == []) == (refused, refused)
 
 
 def test_no_node_is_removed_without_a_controller(api, lose_controller_after):
     lose_controller_after(Removal, "findings")
-    assert "no longer connected" in run(api, recover=[130])["msg"]
-    assert api.writes == [] and api.read("nodes/pve3/qemu-server/130.conf")
-
-
-@pytest.mark.parametrize(
-    ("error", "text"),
-    [
-        (NotInstalled("rbd"), "rbd is not installed, so nothing tells whether vms:vm-130-disk-0 is in use"),
-        (CliError(["rbd"], 110, stderr="timed out"), "rbd cannot tell whether vms:vm-130-disk-0 is in use: timed out"),
-    ],
-)
-def test_guest_is_not_recovered_while_its_image_may_be_open(api, monkeypatch, error, text):
-    def fail(*_arguments, **_options):
-        raise error
-
-    api.write("storage.cfg", "rbd: vms\n\tpool vms\n\tcontent images\n")
-    api.write("nodes/pve3/qemu-server/130.conf", "name: shop\nscsi0: vms:vm-130-disk-0,size=8G\n", volumes=False)
-    monkeypatch.setattr(flow.Machine().cli, "run", fail)
-    assert text in run(api, recover=[130])["msg"]
-    assert api.writes == [] and (api.pve / "nodes/pve3/qemu-server/130.conf").exists()
+    assert "no longer connected" in run(api)["msg"]
+    assert api.writes == [] and api.read("nodes/pve3/lrm_status")

@@ -102,12 +102,6 @@ def test_recovery_lists_no_snippets_while_ceph_is_silent(rack):
     assert not set(SNIPPETS) & set(rack.asked)
 
 
-def test_removal_lists_no_shared_snippets(rack):
-    with_hook_script(rack)
-    assert rack.remove(101).get("msg") is None
-    assert not set(SNIPPETS) & set(rack.asked)
-
-
 def test_recovery_survives_a_listing_that_hangs(rack):
     with_hook_script(rack)
     for path in SNIPPETS:
@@ -130,21 +124,6 @@ def test_recovery_sees_a_bridge_that_the_present_node_lacks_too(rack):
     rack.set_bridges("pve2", "vmbr9")
     guest = rack.preview()[101]
     assert (guest["action"], "lacks the bridge vmbr0" in guest["text"]) == ("stay", True)
-
-
-def test_removal_refuses_a_guest_that_got_no_node(rack):
-    rack.add_vm(101, "web", "nas")
-    lose(rack)
-    rack.write("nodes/pve3/qemu-server/101.conf", "")
-    assert "no node was found for VM 101" in rack.remove(101)["msg"]
-    assert (rack.writes, rack.node_of(101)) == ([], "pve3")
-
-
-def test_removal_keeps_a_guest_on_a_disabled_shared_storage(rack):
-    rack.add_vm(101, "web", "nas")
-    lose(rack)
-    rack.set_storages(nas="\tdisable\n")
-    assert (rack.remove(101).get("msg"), rack.node_of(101)) == (None, "pve1")
 
 
 def test_patience_of_a_startup_limits_the_wait_for_a_backup(rack):
