@@ -62,10 +62,6 @@ def draw_guest_and_node(story):
 def _draw_halfway(story, variant):
     if variant == "failing":
         return {"faults": [{"kind": "task fails", "counts": "writes", "at": 1}]}
-    if variant == "overtaken":
-        return {"faults": [{"kind": "guest is started", "counts": "writes", "at": 1}]}
-    if variant == "countermanded":
-        return {"faults": [{"kind": "maintenance is ended", "counts": "writes", "at": 1}]}
     return {"faults": [faults.draw_halfway(story.random)]} if variant == "halfway" else {}
 
 
@@ -182,7 +178,7 @@ def _draw_drain(story, variant=None):
     nodes = [name for name in story.world.online if variant != "other" or name not in story.list_drained()]
     guest = story.state.guests.get(story.subject)
     node = guest.node if guest and guest.node in nodes else story.pick(nodes)
-    policies = dict.fromkeys(("interrupt", "halfway", "overtaken", "countermanded"), INTERRUPT) | {"default": {}}
+    policies = dict.fromkeys(("interrupt", "halfway"), INTERRUPT) | {"default": {}}
     policy = {**policies, "keep": {story.subject: "keep", **INTERRUPT}}.get(variant, _draw_policy(story))
     return {"node": node, "policy": policy, **_draw_halfway(story, variant)}
 

@@ -1,20 +1,16 @@
 """What goes wrong during a run. A fault counts the run's calls or its writes, and strikes before one of them.
 
-With C(once), it then waits for the first call at which /etc/pve has that file.
+With C(once), it then waits for the first call at which /etc/pve has that file. With C(call), for one that has this pattern.
 """
 
-from pvestandin import maintenance
+import re
 
+from . import meddling
 from .clock import CLOCK
 
 # These wait for the next call, task or removal of a volume that they can strike
 _ARMED = ("call fails", "answer lost", "task fails", "task is killed", "volume is busy")
-# What somebody does after a task of the run. Only situations have these.
-_MEDDLING = ("guest is started", "maintenance is ended")
-KINDS = (
-    *("killed", *_ARMED, *_MEDDLING),
-    *("node dies", "node is cut off", "node returns", "storage away", "storage full"),
-)
+KINDS = ("killed", *_ARMED, "node dies", "node is cut off", "node returns", "storage away", "storage full")
 
 
 class Killed(BaseException):
@@ -28,7 +24,7 @@ class HostDied(BaseException):
 def draw(random, world, storages):
     counts = random.choice(["calls", "writes", "writes"])
     gone = world.named("off", "cut")
-    kinds = [kind for kind in KINDS if kind not in ("node returns", *_MEDDLING)] + ["node returns"] * 14 * bool(gone)
+    kinds = [kind for kind in KINDS if kind != "node returns"] + ["node returns"] * 14 * bool(gone)
     # runs make far fewer tasks and writes than calls
     fault = {"kind": random.choice([*kinds, "task fails", "answer lost"]), "counts": counts}
     fault["at"] = 1 + int(random.random() ** 2 * (120 if counts == "calls" else 14))
@@ -48,39 +44,55 @@ def draw_halfway(random):
 
 
 def describe(fault):
-    subject = fault.get("node") or fault.get("storage")
+    subject = fault.get("vmid") or fault.get("node") or fault.get("storage")
     details = f" ({', '.join(filter(None, [subject, fault.get('lasts')]))})" if subject else ""
     condition = f", once {fault['once']} exists" if "once" in fault else ""
+    condition += f", before {fault['call']}" if "call" in fault else ""
+    condition += f", after {fault['passes']} chances" if fault.get("passes") else ""
     return f"{fault['kind']}{details} at {fault['counts'][:-1]} {fault['at']}{condition}"
 
 
 class Faults:
-    """Those of one run. C(armed): kinds that wait for their call or task. C(struck): kinds that have had an effect."""
+    """Those of one run. C(armed): kinds that wait for their call or task. C(struck): kinds that have had an effect.
+
+    C(meddled): the states before and after each meddling.
+    """
 
     def __init__(self, world, faults=()):
         self.world, self.waiting = world, list(faults)
         self.counts = {"calls": 0, "writes": 0}
         self.armed, self.struck, self._outages = [], [], []
-        self.ending = self._stopped = None
+        self.ending, self.meddled = None, []
 
-    def before(self, node, *, is_call, is_write):
+    def before(self, node, *, is_write, call=""):
         """Call this before each call of the API, and before each write to a file."""
-        self.counts["calls"] += is_call
+        self.counts["calls"] += bool(call)
         self.counts["writes"] += is_write
         self._end_outages(lambda fault, began: fault["lasts"] == "a few calls" and self.counts["calls"] > began + 5)
         for fault in [one for one in self.waiting if self.counts[one["counts"]] >= one["at"]]:
-            if "once" in fault and not (is_call and (self.world.pve / fault["once"]).exists()):
+            if "once" in fault and not (call and (self.world.pve / fault["once"]).exists()):
                 continue
-            self.waiting.remove(fault)
+            if not re.search(fault.get("call", ""), call):
+                continue
             with self.world.on(node):
-                self._strike(fault, node)
+                if fault["kind"] in meddling.MEDDLINGS:
+                    self._meddle(fault)
+                else:
+                    self.waiting.remove(fault)
+                    self._strike(fault, node)
         if self.ending:
             raise self.ending
+
+    def _meddle(self, fault):
+        if states := meddling.attempt(self.world, fault):
+            self.waiting.remove(fault)
+            self.struck.append(fault["kind"])
+            self.meddled.append(states)
 
     def _strike(self, fault, module_node):
         world, kind, node = self.world, fault["kind"], fault.get("node")
         states = [one.state for one in world.nodes.values()]
-        if kind in (*_ARMED, *_MEDDLING):
+        if kind in _ARMED:
             self.armed.append(kind)
         elif kind == "killed":
             self.ending = Killed
@@ -108,22 +120,8 @@ class Faults:
         self.struck.append(kind)
         return True
 
-    def after_task(self, task):
-        """Somebody starts a guest that the run has shut down, or ends the maintenance, while the run is busy."""
-        if task.type.endswith(("shutdown", "migrate")) and self._stopped and self.take("guest is started"):
-            self.world.call("POST", f"{self._stopped}/status/start")
-        if task.type.endswith("shutdown"):
-            self._stopped = f"/nodes/{task.node}/{'qemu' if task.type.startswith('qm') else 'lxc'}/{task.id}"
-            self._end_maintenance(task.node)
+    def after_task(self):
         self._end_outages(lambda fault, _began: fault["lasts"] == "until a task ends")
-
-    def _end_maintenance(self, node):
-        if "maintenance is ended" not in self.armed:
-            return
-        with self.world.on(node):
-            if node in maintenance.notes()["nodes"] and self.take("maintenance is ended"):
-                maintenance.ask("disable", node)
-                self.world.rounds(2)
 
     def after_run(self):
         self._end_outages(lambda _fault, _began: True)

@@ -26,7 +26,7 @@ def run(wiring, command, given, text):
         node = target
     is_write = words[0] in ("ha-manager", "pvecm", "systemd-run") or (words[0] == "zfs" and words[1] != "list")
     is_write |= bool(text) and words[0] != "openssl"
-    wiring.faults.before(paths.node_name(), is_call=False, is_write=is_write)
+    wiring.faults.before(paths.node_name(), is_write=is_write)
     if is_write:
         wiring.writes.append(" ".join(words))
     with world.on(node):

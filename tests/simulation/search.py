@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 import yaml
 
-from . import advice, driver, faults, situations, stories, wiring
+from . import advice, driver, faults, meddling, situations, stories, wiring
 from .clock import real
 from .coverage import Coverage
 from .events import EVENTS
@@ -50,7 +50,7 @@ def _report_retreats(story, seed, counts):
 def _summarize(counts, seconds):
     for name in EVENTS:
         counts["event", name] += 0
-    for name in faults.KINDS:
+    for name in (*faults.KINDS, *meddling.MEDDLINGS):
         counts["fault", name] += 0
     for heading in ("event", "fault", "run", "runs", "end", "expected", "violation"):
         numbers = [f"{name} {number}" for (group, name), number in sorted(counts.items()) if group == heading]

@@ -4,6 +4,7 @@ A situation is a row of steps about one guest, its subject. A step is the name o
 C(draw), or "-" for none. Of steps with "|" between them, one is drawn. Those with "&" all happen, in any order: a refusal changes
 nothing, so one preparation serves many. "edit" is followed by a plan and a run, "draft" is not. An impossible step is left out.
 After a "+", a step names what stands in the way of its run (obstacles.py). A step that ends in "?" is first run with --check.
+After a "!", it names what somebody does in the midst of its run (meddling.py). For an edit, that is the run after the plan.
 """
 
 import itertools
@@ -51,6 +52,7 @@ SITUATIONS = (
     f"replicated -> night node_dies:other {_REPLACE}&migrate:offline node_returns hour",
     # guests that are lost
     "-> night remove_by_hand plan apply restore",
+    "-> night remove_by_hand restore:confirmed!vmid_is_taken@1-2",
     "replicated -> night lose_configuration plan apply restore:unconfirmed|restore:confirmed hour",
     "-> backups_are_lost lose_configuration plan apply",
     # changes
@@ -89,7 +91,7 @@ SITUATIONS = (
     # shutdowns
     "vm -> shut_down+pause&shut_down+lock&shut_down:unconfirmed shut_down:failing|shut_down",
     "-> drain:interrupt shut_down end_maintenance node_dies:other shut_down:unaware node_returns",
-    "local -> edit:add_neighbor drain:overtaken end_maintenance shut_down:overtaken",
+    "local -> edit:add_neighbor drain:interrupt!guest_is_started end_maintenance shut_down!guest_is_started",
     # guests of another tool
     "-> draft:exclude_tag edit:tag_guest",
     "template -> draft:exclude_tag change_by_hand:exclude edit:clone_excluded",
@@ -134,7 +136,7 @@ SITUATIONS = (
     "replicated -> hour node_dies:other remove_node?",
     # previews
     "-> night migrate?&restore:confirmed?&restore:unconfirmed?&drain? end_maintenance",
-    "local -> edit:add_distant_ha drain:countermanded end_maintenance",
+    "local -> edit:add_distant_ha drain:interrupt!maintenance_is_ended end_maintenance",
     # approvals
     "-> draft:change_memory plan draft:change_memory|change_by_hand:change_memory approve",
     "-> draft:any plan draft:vary|draft:any|change_by_hand approve",
@@ -184,11 +186,13 @@ def _list_subjects(story, needs):
 
 
 def _expand(step):
-    name, _colon, variant = step.partition(":")
+    edit, mark, meddler = step.partition("!")
+    name, _colon, variant = edit.partition(":")
     if name == "draft":
         return [f"edit:{variant}"]
     if name == "edit":
-        return [step, "apply"] if variant.startswith(_PREPARATIONS) else [step, "plan", "apply"]
+        run = f"apply{mark}{meddler}"
+        return [edit, run] if variant.startswith(_PREPARATIONS) else [edit, "plan", run]
     return [] if name == "-" else [step]
 
 

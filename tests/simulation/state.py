@@ -1,5 +1,6 @@
 """What the cluster's files and disks say at one moment. The collection has no part in reading it."""
 
+import copy
 import json
 import os
 import re
@@ -96,7 +97,8 @@ class State:
         with world.on_member():
             known = pvefiles.guests()
             self.temporary = [vmid for vmid in known if int(vmid) >= _SPARE_VMID]
-            self.guests = {vmid: self._read_guest(vmid, known[vmid]) for vmid in known if vmid not in self.temporary}
+            lasting = [vmid for vmid in known if vmid not in self.temporary]
+            self.guests = {vmid: read_guest(vmid, known[vmid], self.running.get(vmid, ())) for vmid in lasting}
             self._listed = earlier._listed if earlier and earlier._sources == self._sources else _read_lists()
             self.ha = maintenance.notes()
         self.objects = {**self._listed, **_read_images(world), **_list_guest_rules(self.files)}
@@ -104,12 +106,17 @@ class State:
         for vmid, guest in self.guests.items():
             self.objects["guest", vmid] = {**guest.config, "node": guest.node, "running": int(bool(guest.runs_on))}
 
-    def _read_guest(self, vmid, known):
-        guest = guests.read(known["node"], vmid, known["type"])
-        config = {key: value for key, value in guest.current.items() if key != "digest"}
-        config |= {f"pending {key}": value for key, value in guest.pending.items()}
-        runs_on = tuple(self.running.get(vmid, ()))
-        return Guest(vmid, known["type"], known["node"], config, runs_on, tuple(guest.snapshots))
+    def adopt(self, earlier, later):
+        """Return a copy that also has what differs between two other states."""
+        adopted = copy.copy(self)
+        for name in ("guests", "objects", "running", "backups"):
+            old, new = getattr(earlier, name), getattr(later, name)
+            kept = {key: value for key, value in getattr(self, name).items() if key in new or key not in old}
+            setattr(adopted, name, kept | {key: value for key, value in new.items() if old.get(key) != value})
+        gone = {(one.place, one.volid) for one in set(earlier.volumes) ^ set(later.volumes)}
+        added = [one for one in later.volumes if one not in earlier.volumes]
+        adopted.volumes = [*(one for one in self.volumes if (one.place, one.volid) not in gone), *added]
+        return adopted
 
     def list_jobs(self, vmid):
         return [name for name in self.named("replication") if name.startswith(f"{vmid}-")]
@@ -189,6 +196,14 @@ class State:
                 names = sorted(name for name in old.keys() | new.keys() if old.get(name) != new.get(name))
                 changes[key] = {name: (old.get(name), new.get(name)) for name in names}
         return changes
+
+
+def read_guest(vmid, known, runs_on):
+    """C(known): its entry in the cluster's list of guests."""
+    guest = guests.read(known["node"], vmid, known["type"])
+    config = {key: value for key, value in guest.current.items() if key != "digest"}
+    config |= {f"pending {key}": value for key, value in guest.pending.items()}
+    return Guest(vmid, known["type"], known["node"], config, tuple(runs_on), tuple(guest.snapshots))
 
 
 def _read_files(directory):

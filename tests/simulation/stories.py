@@ -10,7 +10,7 @@ import shutil
 from dataclasses import dataclass
 from functools import cached_property
 
-from . import advice, driver, faults, invariants, obstacles, others, situations  # noqa: F401 -- others declares events
+from . import advice, driver, faults, invariants, meddling, obstacles, others, situations  # noqa: F401 -- others declares events
 from .actions import Validation
 from .events import EVENTS
 from .inventory import Checkout, list_items
@@ -210,6 +210,8 @@ class Story:
         world.come_to_rest()
         after = self.state = State(world, before)
         world.incidents = Incidents()
+        for earlier, later in drawn.meddled:
+            before = before.adopt(earlier, later)
         run = Run(
             *(playbook, extra, check, variables, outcome, before, after),
             is_calm=is_steady and not outcome.struck,
@@ -370,16 +372,19 @@ class Story:
 
     def _skip_runs(self):
         """Leave out the runs that a situation has for an edit."""
-        while self._agenda[:1] in (["plan"], ["apply"]):
+        while self._agenda and self._agenda[0].partition("!")[0] in ("plan", "apply"):
             self._agenda.pop(0)
 
     def _draw_line(self, step):
+        step, _mark, meddler = step.partition("!")
         step, _plus, obstacle = step.partition("+")
         name, _colon, variant = step.removesuffix("?").partition(":")
         self.require(name in self.layout.get("events", EVENTS))
         line = {"do": name, **EVENTS[name].draw(self, *filter(None, [variant]))}
         if step.endswith("?"):
             line["previewed"] = True
+        if meddler:
+            line["faults"] = [*line.get("faults", ()), meddling.draw(self, meddler)]
         # a fault would often hide what a situation is about
         if obstacle:
             return {**line, "despite": {"obstacle": obstacle, "vmid": self.guest(self.subject).vmid}}

@@ -62,7 +62,7 @@ class Wiring:
         world, node = self.world, paths.node_name()
         # no check can see a node that returns during this very call
         online = set(world.online)
-        self.faults.before(node, is_call=True, is_write=method != "GET")
+        self.faults.before(node, is_write=method != "GET", call=f"{method} {path}")
         if self.faults.take("call fails"):
             raise errors.ApiError(500, method, path, "got timeout", None)
         if method != "GET":
@@ -117,7 +117,7 @@ class Wiring:
         if error := re.search(r"TASK ERROR: (.*)", task.log.read_text()):
             self.world.incidents.rejected.append(f"{kind} {ident}: {error[1]}")
         tasklist.update(task)
-        self.faults.after_task(task)
+        self.faults.after_task()
         return task.upid
 
     def interrupt_task(self, _kind, _vmid):
@@ -168,7 +168,7 @@ class Wiring:
         if not path.startswith(str(self.scratch)):
             raise Escaped(f"{event} {path}")
         is_change = event in ("os.rename", "os.remove") and not _BOOKKEEPING.search(path)
-        self.faults.before(paths.node_name(), is_call=False, is_write=is_change and not path.endswith(_LOCK))
+        self.faults.before(paths.node_name(), is_write=is_change and not path.endswith(_LOCK))
         if "/etc/pve/" in path and not self.world.is_writable(paths.node_name()):
             raise PermissionError(errno.EACCES, os.strerror(errno.EACCES), path)
         if is_change:

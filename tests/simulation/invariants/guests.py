@@ -100,7 +100,7 @@ def operations_reach_their_goal(story, run):
     for vmid, nodes in run.after.running.items():
         if set(nodes) & set(emptied) and policy.get(vmid) != "keep":
             yield f"leaves a guest on a node that it should empty: {vmid}"
-    if "maintenance is ended" in run.outcome.struck and run.drained_node not in run.after.ha["nodes"]:
+    if "maintenance_is_ended" in run.outcome.struck and run.drained_node not in run.after.ha["nodes"]:
         yield f"leaves a drained node open to HA: {run.drained_node}"
     for vmid in run.migrated if run.has_steady_nodes else ():
         # HA may move its guest on by its rules
