@@ -164,7 +164,7 @@ class Candidates:
         """Its local volumes are the business of C(Copies), and of the restore if it has one."""
         needs = Needs.of_config(self._guest, self._config)
         shared = {name for name in needs.storages if self._view.get_storage(name).is_shared}
-        needs = replace(needs, storages=shared - self._outage.reviving_storages, starts=True, is_down=True)
+        needs = replace(needs, storages=shared - self._outage.reviving_storages, is_down=True)
         if backup := self.choice.backup:
             saved = self._catalog.saved(backup)
             with contextlib.suppress(Invalid):

@@ -146,8 +146,8 @@ def test_dead_node_with_a_guest_needs_a_recovery(api):
 def test_node_that_answers_is_reported(api, monkeypatch, is_new, text):
     monkeypatch.setattr(answers, "probe", lambda _machine, addresses: dict.fromkeys(addresses, "answers a ping"))
     monkeypatch.setattr(signs_of_life, "is_installed_anew", lambda *_arguments: is_new)
-    warning = run(api, check=True)["warnings"][0]
-    assert text in warning
+    warnings = run(api, check=True)["warnings"]
+    assert any(text in warning for warning in warnings)
 
 
 def test_ceph_without_the_node(api: StandIn) -> None:
