@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The guests of an inventory as a restore needs them, and guests as people name them in a list."""
+"""The guests of an inventory as a restore needs them."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils.core.parsers import read_list
 from ...module_utils.resources.ha.placement import AVOIDING
 from .vmids import UNKNOWN
 
@@ -81,14 +80,3 @@ def as_restored(
 
 def _vmids(sids: Sequence[object]) -> list[int]:
     return [int(number) for number in (str(one).rpartition(":")[2] for one in sids) if number.isdecimal()]
-
-
-def read_guests(value: object) -> list[object]:
-    """A VMID or a name may stand for an item."""
-
-    def item(one: object) -> object:
-        if isinstance(one, bool) or not isinstance(one, (str, int)) or not str(one).strip():
-            return one
-        return {"vmid": int(one)} if str(one).strip().isdecimal() else {"name": str(one).strip()}
-
-    return [item(one) for one in ([value] if isinstance(value, Mapping) else read_list(value))]

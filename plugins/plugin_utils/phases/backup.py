@@ -22,7 +22,7 @@ from ..backups.observed import Observed
 from ..backups.plan import BackupPlan, list_revocations, plan_backups
 from ..backups.stagger import Window, spread
 from ..backups.storages import Storage
-from . import backup_conflicts, inner_servers, removals
+from . import backup_conflicts, inner_servers, recovering, removals
 from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Unknown, Work
 
@@ -46,7 +46,7 @@ def modules(host: Host) -> Data:
 def _later_jobs(host: Host) -> Data:
     """A storage's retention may change together with that of the jobs, which a later step applies."""
     options = removals.added(host, {"backup_job": _jobs(host)})["backup_job"]
-    if "config" not in options or backup_conflicts.is_recovering(host):
+    if "config" not in options or recovering.is_recovering(host):
         return {}
     return {"backup_jobs": options}
 
@@ -101,7 +101,7 @@ def _list_keys(host: Host) -> dict[str, list[str] | None]:
 @cached
 def _plan(host: Host) -> BackupPlan:
     observed = replace(_observed(host), keys=_list_keys(host))
-    is_recovering = backup_conflicts.is_recovering(host)
+    is_recovering = recovering.is_recovering(host)
     return plan_backups(host.name, storages_of(host), host.values, observed, is_recovering=is_recovering)
 
 

@@ -15,18 +15,7 @@ from ..backups.conflicts import DoublePruning
 from ..backups.inventory import read_storages
 from ..backups.sync_copies import Server
 from .context import Host
-
-
-def is_recovering(host: Host) -> bool:
-    """Whether the run brings back a lost site, node or server, whose jobs may have had their conflicts before."""
-    run = host.run
-    if host.values.get("pbs_server_recover") and not run.variables.get("__pve_site"):
-        return True
-    # only the nodes take part in the play that decides this
-    variables = run.variables
-    if host.name not in run.nodes and run.nodes:
-        variables = variables["hostvars"].raw_get(run.nodes[0])
-    return bool(variables.get("__pve_builds"))
+from .recovering import is_recovering
 
 
 def _as_server(host: Host) -> Server:

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from ..common import repeats
 from . import tracking
-from .backup_conflicts import is_recovering
 from .context import Host
 from .model import Call, Phase, Problem, Work
+from .recovering import is_recovering
 
 PHASE = Phase("checkout", compared=False, run_by="playbooks/access.yml")
 COMPARED = "__pve_compared"

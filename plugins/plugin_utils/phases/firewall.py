@@ -15,9 +15,9 @@ from ..common.switches import read_switch
 from ..validation import features, inventory
 from ..validation.resources import readable
 from . import removals, selection
-from .backup_conflicts import is_recovering
 from .context import Data, Host
 from .model import Call, Phase, Work
+from .recovering import is_recovering
 
 PHASE = Phase("firewall", title="resources")
 OBJECTS = {"firewall_alias": "aliases", "firewall_ipset": "ipsets", "firewall_group": "groups"}

@@ -23,9 +23,9 @@ from ..guests.limit import Limit
 from ..guests.site import Site, image_volume, used_files
 from ..guests.stages import Stages, Wanted, stages
 from . import exclusion, firewall, members, selection
-from .backup_conflicts import is_recovering
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Work
+from .recovering import is_recovering
 
 RESERVATION = Phase("reservation", tags=["guest"], title="resources")
 RELEASE = Phase("release", tags=["guest"], title="resources")

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ..cluster.fencing import watchdog_finding
 from ..guests import ha_states
-from . import backup_conflicts, exclusion, guest, members
+from . import exclusion, guest, members, recovering
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
@@ -65,9 +65,9 @@ def resources(host: Host) -> Work:
             lists["stopped"] = stopped
         for option in absent.keys() & lists.keys():
             lists[option] = [*lists[option], *absent[option]]
-        if members.list_absent(host) or backup_conflicts.is_recovering(host):
+        if members.list_absent(host) or recovering.is_recovering(host):
             lists["missing"] = "skip"
-        if backup_conflicts.is_recovering(host):
+        if recovering.is_recovering(host):
             lists["recovering"] = True
         yield from guest.refuse_power_conflicts(host)
         config = {"datacenter_options": {"config": policy} if policy else {}, "ha": lists}

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from ...module_utils.health.rows.disks import MISMATCH
 from . import health_policy
-from .backup_conflicts import is_recovering
 from .context import Host
+from .recovering import is_recovering
 
 WARN = {"on_mismatch": "warn"}
 

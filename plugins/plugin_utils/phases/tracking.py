@@ -30,10 +30,10 @@ from ..common.runs import login
 from ..validation.plain_lists import NODE, PLAIN_LISTS
 from ..validation.values import SPECS
 from . import declarations, digests, exclusion, grants, provenance, security, selection, storage
-from .backup_conflicts import is_recovering
 from .context import Data, Host, cached
 from .declarations import KINDS
 from .model import Call, Step
+from .recovering import is_recovering
 
 _SCOPE_OF_PART = {"node": NODE, "backup_server": SERVER}
 _SCOPE_OF_STEP = {

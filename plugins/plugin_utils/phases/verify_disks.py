@@ -12,9 +12,9 @@ from ...module_utils.core.mismatches import Mismatch
 from ...module_utils.health.check import typed
 from ...module_utils.health.table import Examination
 from . import mismatches, verify_servers
-from .backup_conflicts import is_recovering
 from .context import Data, Host
 from .model import Call
+from .recovering import is_recovering
 
 _OF_NODE = {"node_storage": "pve_storage_local", "ceph_osd": "pve_ceph_osds"}
 _OF_SERVER = {"pbs_disk": "pbs_server_disks"}

@@ -17,16 +17,28 @@ import yaml
 from ansible.module_utils.common.validation import check_type_dict
 
 from ...module_utils.core.findings import Invalid
-from ...module_utils.core.parsers import GIB, PEM, read_address, read_bytes, read_keys, read_mac, tidied
+from ...module_utils.core.parsers import GIB, PEM, read_address, read_bytes, read_keys, read_list, read_mac, tidied
 from ...module_utils.network.interfaces.options import INTERFACE
 from ...module_utils.resources.all import RESOURCES
 from ..common import aliases
 from ..guests import keys as guest_keys
-from ..guests.restore_targets import read_guests
 from .files import ambiguities
 from .raw import plain, survey
 
 Option = Mapping[str, Any]
+
+
+def _read_guests(value: object) -> list[object]:
+    """A VMID or a name may stand for an item."""
+
+    def item(one: object) -> object:
+        if isinstance(one, bool) or not isinstance(one, (str, int)) or not str(one).strip():
+            return one
+        return {"vmid": int(one)} if str(one).strip().isdecimal() else {"name": str(one).strip()}
+
+    return [item(one) for one in ([value] if isinstance(value, Mapping) else read_list(value))]
+
+
 # An IPv6 address may be in brackets, too
 _STRUCTURE = {
     "list": re.compile(r"\[(?![0-9a-fA-F]*:|v[12]:)|-\s|---|\{|\(['\"]"),
@@ -66,7 +78,7 @@ _FORMS: dict[str, Option] = {
     "pve_networks": {
         "each": {"options": {"cidr": _ADDRESS, "gateway": _ADDRESS, "vlan": _INT, "mtu": _INT, "speed": _INT}}
     },
-    "pve_restore_guests": {"read": read_guests},
+    "pve_restore_guests": {"read": _read_guests},
     "pve_install_mac": _MAC,
     **dict.fromkeys(("pve_base_proxy", "pve_alerts_heartbeat"), _TRIMMED),
     **{
