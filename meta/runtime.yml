@@ -127,8 +127,6 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     ceph_health:
       action_plugin: baremetal.proxmox.node_module
-    ceph_info:
-      action_plugin: baremetal.proxmox.node_module
     ceph_init:
       action_plugin: baremetal.proxmox.node_module
     ceph_mds:
@@ -222,8 +220,6 @@ plugin_routing:
     history_info:
       action_plugin: baremetal.proxmox.node_module
     inventory_info:
-      action_plugin: baremetal.proxmox.node_module
-    kernel_command_line:
       action_plugin: baremetal.proxmox.node_module
     metric_server:
       action_plugin: baremetal.proxmox.node_module

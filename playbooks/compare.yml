@@ -187,9 +187,3 @@
     - name: Record what the approved inventory declares
       baremetal.proxmox.step: {name: compare.record}
       when: __pve_compared.unrecorded | default([]) | length > 0
-
-    - name: Set the deprecated results of phases that may be skipped
-      ansible.builtin.set_fact:
-        pve_access_tokens_made: {changed: false, changes: []}
-        pbs_server_tokens_made: {changed: false, changes: []}
-      run_once: true

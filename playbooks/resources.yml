@@ -149,13 +149,6 @@
       no_log: "{{ lookup('baremetal.proxmox.due', 'resources.secret') }}"
       tags: [always]
 
-    - name: Set deprecated results
-      ansible.builtin.include_role:
-        name: baremetal.proxmox.pve_access
-        tasks_from: deprecated
-        apply: {tags: [access]}
-      tags: [access]
-
     - name: Test new and changed notification targets
       baremetal.proxmox.step: {name: target_tests.cluster}
       run_once: true

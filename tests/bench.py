@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import functools
 import json
 import os
 import re
@@ -75,8 +74,6 @@ THEIRS = {
         "netif": {"net0": "name=eth0,bridge=vmbr0,ip=dhcp"},
     }
 }
-# 0.6.0
-RELEASE = "bb499d31"
 ROUNDS = 5
 DRIFT = {
     "sysctl": "sed -i 's/= 600/= 601/' /etc/sysctl.d/zz-baremetal-proxmox.conf",
@@ -214,23 +211,6 @@ def planned_hook(bench: Site) -> None:
     row(f"ratio planned hook / (playbook + ping) ({added:.1f} s / {bare + ping:.1f} s)", f"{added / (bare + ping):.2f}")
 
 
-def against_release(bench: Site) -> None:
-    """Each release runs twice in its turn, because it first installs its own version of the watch."""
-    with tempfile.TemporaryDirectory() as directory:
-        released = Path(directory, "ansible_collections/baremetal/proxmox")
-        released.mkdir(parents=True)
-        archive = subprocess.run(["git", "archive", RELEASE], cwd=ROOT, capture_output=True, check=True).stdout
-        subprocess.run(["tar", "-x"], cwd=released, input=archive, check=True)
-        command = ["ansible-playbook", "-i", "inventories/rack", "baremetal.proxmox.site"]
-        seconds: dict[str, list[float]] = {directory: [], os.environ["ANSIBLE_COLLECTIONS_PATH"]: []}
-        for path in [*seconds] * ROUNDS:
-            site = functools.partial(run, bench, command, ANSIBLE_COLLECTIONS_PATH=path)
-            site()
-            seconds[path].append(timed(site))
-    old, new = map(statistics.median, seconds.values())
-    row(f"ratio run without changes / {RELEASE} ({new:.1f} s / {old:.1f} s)", f"{new / old:.2f}")
-
-
 def first_run(bench: Site) -> dict[str, float]:
     """Return the seconds of each play."""
     seconds: dict[str, float] = defaultdict(float)
@@ -289,7 +269,6 @@ def main() -> None:
             row(f"{phase}.yml alone, no change (best of three)", f"{seconds:.1f} s")
         against_ping(bench, "without changes")
         against_ping(bench, "of plan.yml", playbook="plan.yml")
-        against_release(bench)
         planned_hook(bench)
         for what, drift in DRIFT.items():
             against_ping(bench, f"with one changed {what}", drift)

@@ -1,4 +1,4 @@
-"""Part of `make bench`: one round of the watch, beside that of release 0.3.0.
+"""Part of `make bench`: one round of the watch.
 
 Alone, on a rack that site.yml has built: `python3 tests/bench_watch.py [RACK]`. It replaces and then removes the watch of pve1.
 """
@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 import statistics
-import subprocess
 import sys
 import time
 from collections import defaultdict
@@ -19,11 +18,9 @@ sys.path.insert(0, str(ROOT / "tests/acceptance"))
 
 from site_under_test import Rack, Site  # noqa: E402
 
-RELEASE = "f0e9c5bc"
 NODE, INTERVAL, REPEATS = "pve1", 5, 9
 UNIT = "baremetal-proxmox-watch"
-NOW, BEFORE = f"/usr/local/lib/{UNIT}", "/var/tmp/watch-of-the-release"
-MAIN = "from collection.alerts.watch import main; raise SystemExit(main())"
+PROGRAM = f"/usr/local/lib/{UNIT}"
 FORGET = f"rm -f /etc/pve/priv/{UNIT}.json /var/lib/baremetal-proxmox/watch*.json"
 # The first round reads everything, and the second only what every round reads
 KINDS = ("full", "usual")
@@ -64,27 +61,22 @@ def install(site: Site) -> None:
     if result["failed"]:
         raise SystemExit(result["msg"])
     site.run(NODE, ["systemctl", "stop", f"{UNIT}.timer", f"{UNIT}.service"])
-    archive = subprocess.check_output(
-        ["git", "archive", "--prefix=collection/", f"{RELEASE}:plugins/module_utils"], cwd=ROOT
-    )
-    unpack = f"mkdir -p {BEFORE}; tar -x -C {BEFORE}; echo '{MAIN}' > {BEFORE}/__main__.py"
-    site.rack.exec(NODE, ["sh", "-ec", unpack], check=True, input=archive)
 
 
-def one_round(site: Site, program: str) -> dict[str, float]:
-    figures = json.loads(site.run(NODE, ["python3", "-c", MEASURE, program]))
+def one_round(site: Site) -> dict[str, float]:
+    figures = json.loads(site.run(NODE, ["python3", "-c", MEASURE, PROGRAM]))
     return dict(zip(FIGURES, figures, strict=True))
 
 
-def measure(site: Site) -> dict[tuple[str, str], list[dict[str, float]]]:
-    """Return the rounds by program and kind. The programs take turns. The median drops the round that compiles them."""
+def measure(site: Site) -> dict[str, list[dict[str, float]]]:
+    """Return the rounds by kind. The median drops the round that compiles the program."""
     rounds = defaultdict(list)
-    for program in (NOW, BEFORE) * REPEATS:
+    for _repeat in range(REPEATS):
         site.run(NODE, ["sh", "-ec", FORGET])
-        rounds[program, "full"].append(one_round(site, program))
+        rounds["full"].append(one_round(site))
         # an earlier round would have nothing to read
         time.sleep(INTERVAL)
-        rounds[program, "usual"].append(one_round(site, program))
+        rounds["usual"].append(one_round(site))
     return rounds
 
 
@@ -94,13 +86,12 @@ def rows(site: Site) -> Iterator[tuple[str, str]]:
         rounds = measure(site)
     finally:
         site.module(NODE, "node_alerts", watch={"enabled": False})
-        site.run(NODE, ["sh", "-ec", f"{FORGET}; rm -rf {BEFORE}"])
+        site.run(NODE, ["sh", "-ec", FORGET])
     for kind in KINDS:
-        yield f"a {kind} round of the watch / that of {RELEASE}", ""
+        yield f"a {kind} round of the watch", ""
         for figure, unit in FIGURES.items():
-            now = statistics.median(one[figure] for one in rounds[NOW, kind])
-            before = statistics.median(one[figure] for one in rounds[BEFORE, kind])
-            yield f"    ratio {figure} ({now:.0f} {unit} / {before:.0f} {unit})", f"{now / before:.2f}"
+            median = statistics.median(one[figure] for one in rounds[kind])
+            yield f"    {figure}", f"{median:.0f} {unit}"
 
 
 if __name__ == "__main__":

@@ -30,7 +30,6 @@ AREAS = {
     "Backups": "backup_* file_backup guest_backup guest_drill guest_restore pbs_*",
     "Inventories and runs": "history_* inventory_* resources* validate_inventory",
     "Other": "*",
-    "[Deprecated](docs/deprecated.md)": "ceph_info kernel_command_line",
 }
 
 

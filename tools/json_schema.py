@@ -33,12 +33,8 @@ def files(shapes: Mapping[str, Shape]) -> dict[str, str]:
 
 
 def _variables(shapes: Mapping[str, Shape]) -> Schema:
-    deprecated = plugin("module_utils.core.deprecated")
     properties = {name: _schema(shape) for name, shape in shapes.items()}
-    for old, new in deprecated.VARIABLES.items():
-        text = f"Deprecated. Rename it to `{new}`."
-        properties[old] = {"description": text, "doNotSuggest": True, "allOf": [{"$ref": f"#/properties/{new}"}]}
-    for name in (*deprecated.RESULTS, *deprecated.RESULTS.values()):
+    for name in plugin("plugin_utils.validation.inventory").RESULTS:
         properties[name] = {"description": "Result of an earlier run.", "doNotSuggest": True}
     prefixes = "|".join(plugin("plugin_utils.validation.validate").PREFIXES)
     return {

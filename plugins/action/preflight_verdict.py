@@ -64,11 +64,7 @@ class ActionModule(ActionBase):
             "problems": verdict.shortened(outcome).as_dict()["failures"],
             "preflight": answer,
             # like set_stats; AWX stores it as job artifacts
-            "ansible_stats": {
-                "data": {"proxmox_preflight": answer, "pve_preflight": answer},
-                "per_host": False,
-                "aggregate": False,
-            },
+            "ansible_stats": {"data": {"proxmox_preflight": answer}, "per_host": False, "aggregate": False},
         }
         return result
 

@@ -13,7 +13,6 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
-from ..module_utils.core import deprecated
 from ..plugin_utils.common import awx, ip
 from ..plugin_utils.validation.validate import PREFIXES, Source, validate
 
@@ -76,7 +75,7 @@ class ActionModule(ActionBase):
             )
         result.update(
             changed=False,
-            findings=[finding.as_dict() | deprecated.finding_keys(finding) for finding in verdict.findings],
+            findings=[finding.as_dict() for finding in verdict.findings],
             errors=verdict.errors,
             warnings=verdict.warnings,
             checked=verdict.checked,

@@ -9,6 +9,6 @@ class ModuleDocFragment:
     DOCUMENTATION = r"""
 options: {}
 notes:
-  - B(Internal.) This module is one part of a playbook of this collection, so run that playbook instead. Tasks that call the
-    module keep working.
+  - B(Internal.) This module is one part of a playbook of this collection, so run that playbook instead. Its options and results
+    may change in any release.
 """

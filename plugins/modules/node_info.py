@@ -242,12 +242,6 @@ node:
         unfinished:
           description: An unfinished V(create) or V(join), which M(baremetal.proxmox.cluster) completes, else null.
           type: str
-        half:
-          description: Deprecated, use RV(node.cluster.unfinished).
-          type: str
-        half_joined:
-          description: Deprecated, use RV(node.cluster.unfinished).
-          type: bool
         name:
           description: Name of the cluster that this node is in or has started to join, else null.
           type: str

@@ -91,18 +91,6 @@ findings:
     warning:
       description: Whether the playbooks continue anyway.
       type: bool
-    variable:
-      description: Deprecated, use RV(findings[].path).
-      type: str
-    expected:
-      description: Deprecated, use RV(findings[].problem).
-      type: str
-    found:
-      description: Deprecated, use RV(findings[].problem).
-      type: str
-    advice:
-      description: Deprecated, use RV(findings[].hint).
-      type: str
 errors:
   description: Messages for the problems that stop the playbooks. Hosts with the same problem share a message.
   type: list

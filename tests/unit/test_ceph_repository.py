@@ -11,7 +11,6 @@ from ansible import template
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS
 
 
 class Hosts(dict):
@@ -24,8 +23,6 @@ class Hosts(dict):
     [
         *((name, mirror, "reef") for name in ("joining", "member") for mirror in (False, True)),
         ("new", False, "tentacle"),
-        # as when the variable had this default
-        ("new", True, "squid"),
     ],
 )
 def test_members_and_joining_nodes_get_the_installed_release(name, mirror, release, early):
@@ -42,7 +39,7 @@ def test_members_and_joining_nodes_get_the_installed_release(name, mirror, relea
     if mirror:
         trusted = getattr(template, "trust_as_template", str)
         play["pve_ceph_repository_url"] = trusted("https://mirror.example.org/ceph-{{ pve_ceph_release }}")
-        play |= SPECS.referable
+        play["pve_ceph_release"] = "squid"
     [call] = task(Run(hosts[name] | play, DataLoader()), "ceph.repository").calls
     assert call.arguments["config"][0]["uri"].endswith(f"/ceph-{release}")
 

@@ -2,9 +2,6 @@
 
 import pytest
 import yaml
-from ansible import template
-from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import Values
 from validate_in_process import judge
 
 HOSTS = "[pve]\npve1 ansible_host=192.0.2.11\n[pbs]\npbs1 ansible_host=192.0.2.21\n[web]\nweb1\n[spare]\n"
@@ -201,17 +198,6 @@ def test_ram_is_memory(inventory, variable):
     guest = GUEST if variable == "pve_guests" else {"vmid": 120}
     (error,), _warnings = inventory(**{variable: [{**guest, "ram": "2G"}]})
     assert error.endswith("ram: unknown key (did you mean `memory`?)")
-
-
-@pytest.mark.parametrize(
-    ("text", "release"), [("pve_ceph_release", "squid"), ("pve_ceph_release | default('tentacle')", "tentacle")]
-)
-def test_default_of_the_inventory_comes_before_that_of_an_earlier_release(text, release):
-    url = getattr(template, "trust_as_template", str)(f"https://mirror.example.org/ceph-{{{{ {text} }}}}")
-    values = Values("pve1", {"pve_ceph_repository_url": url}, DataLoader())
-    assert values["pve_ceph_repository_url"].endswith(release)
-    installed = values.assuming(pve_ceph_release="reef")["pve_ceph_repository_url"]
-    assert installed.endswith("tentacle" if "default" in text else "reef")
 
 
 @pytest.mark.parametrize("named", [False, True])

@@ -197,10 +197,6 @@ def test_the_result_is_data(broken: Path, play: Play):
     result, _end = json.JSONDecoder().raw_decode(text)
     assert result["errors"] == BROKEN.errors
     assert result["findings"][0] == {
-        "variable": "pve_cluster_links[0].address",
-        "expected": "a valid value",
-        "found": result["findings"][0]["problem"],
-        "advice": "",
         "host": "pve2",
         "path": "pve_cluster_links[0].address",
         "problem": "198.51.10.12 is not in management (192.0.2.0/24), cluster (198.51.100.0/24) or storage (203.0.113.0/24)",

@@ -134,7 +134,7 @@ def test_empty_values_of_guests(tmp_path, kind):
     "text",
     [
         "{mine: {any: [thing]}, pvex: 1, pve_access_result: {}}",
-        "pve_storage_config: [{name: a1, type: DIR, path: /a, is_mountpoint: yes, prune-backups: {keep-last: '3'}}]",
+        "pve_storage_definitions: [{name: a1, type: DIR, path: /a, is_mountpoint: yes, prune-backups: {keep-last: '3'}}]",
         "pve_guest_containers: [{vmid: '120', name: dns, memory: 2 GB, onboot: On, features: nesting=1}]",
         f"pve_guests: [{{{VM}, disks: {{scsi1: 100G}}, tags: 'a,b', networks: {{net1: {{bridge: b, new: null}}}}}}]",
         f"pve_guests: [{{{VM}, template: yes}}, {{name: copy, kind: VM, vmid: 111, clone: web, firewall: null}}]",
@@ -157,7 +157,7 @@ def test_short_forms_and_old_names(tmp_path, text):
         ("pve_acess_pools: []", "pve_acess_pools"),
         ("pbs_server_user: []", "pbs_server_user"),
         ("pve_security_hardening: banana", "banana"),
-        ("pve_storage_config: [{name: a1, type: dir, path: /a, prune-backups: {keep-lst: 3}}]", "keep-lst"),
+        ("pve_storage_definitions: [{name: a1, type: dir, path: /a, prune-backups: {keep-lst: 3}}]", "keep-lst"),
         ("pve_networks: {lan: {cidr: 192.0.2.0/24, gatway: 192.0.2.1}}", "gatway"),
         ("pve_network_interfaces: [{name: vmbr0, bridge_prots: [eno1]}]", "bridge_prots"),
         (f"pve_guests: [{{{VM}, memroy: 2G}}]", "memroy"),

@@ -1,4 +1,4 @@
-"""The inventories that were written for the last release keep working, except for the intended breaks."""
+"""The inventories of the last release and the names in its manual keep working, except for the intended breaks."""
 
 import re
 import runpy
@@ -7,14 +7,29 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import deprecated
+from public_names import list_names, list_shown_names
 from validate_in_process import judge
 
 ROOT = Path(__file__).parents[2]
 RELEASE = "40c4bdbd"
 # By inventory, a regular expression for each error that it gets on purpose. Each needs an entry under breaking_changes.
 # For example: "tests/inventories/good/access.yml": [r"pve_access_realms\[corp\]\.mode: "]
-INTENDED_BREAKS = {}
+INTENDED_BREAKS = {"tests/inventories/good/datacenter.yml": [r"pve_ha_watchdog: this variable has been removed"]}
+# Each needs an entry under removed_features, and includes the options below it
+REMOVED_NAMES = {
+    "module ceph_info",
+    "module kernel_command_line",
+    "module node_remove recover",
+    "role pve_host dpkg",
+    "variable pbs_server_tokens_made",
+    "variable pve_access_tokens_made",
+    "variable pve_ceph_config",
+    "variable pve_ha_watchdog",
+    "variable pve_mapping_config",
+    "variable pve_preflight",
+    "variable pve_storage_config",
+}
+_PATHS = "README.md docs inventories playbooks plugins/doc_fragments plugins/modules roles schemas tests/inventories"
 
 
 @pytest.fixture(scope="module")
@@ -22,7 +37,7 @@ def release(tmp_path_factory):
     if subprocess.run(["git", "cat-file", "-e", RELEASE], cwd=ROOT, capture_output=True, check=False).returncode:
         pytest.skip("needs a clone with the commit of the last release")
     directory = tmp_path_factory.mktemp(RELEASE)
-    command = ["git", "archive", RELEASE, "inventories", "tests/inventories", "roles/*/defaults/main.yml"]
+    command = ["git", "archive", RELEASE, *_PATHS.split()]
     archive = subprocess.run(command, cwd=ROOT, capture_output=True, check=True).stdout
     subprocess.run(["tar", "-x"], cwd=directory, input=archive, check=True)
     return directory
@@ -52,11 +67,12 @@ def test_released_inventories_validate(release):
     assert (unintended, missing) == ([], [])
 
 
-def test_released_defaults_can_be_referred_to(release, tmp_path):
-    names = [name for file in release.glob("roles/*/defaults/main.yml") for name in yaml.safe_load(file.read_text())]
-    undefined = ", ".join(f"'{name}' if {name} is undefined or {name} is none else ''" for name in names)
-    verdict = with_variables(tmp_path, pve_host_swappiness=f"{{{{ [{undefined}] | select | join(' ') or 10 }}}}")
-    assert verdict.errors == []
+def test_names_in_the_manual_exist(release):
+    shown = list_shown_names(release)
+    examples = {"module vm config disks", "module vm api_host", "variable pve_guests vmid", "playbook site", "tag ceph"}
+    assert {*examples, "role pve_ha", "module planned_changes"} <= shown
+    gone = shown - list_names(ROOT)
+    assert {name for name in gone if name.rpartition(" ")[0] not in gone} == REMOVED_NAMES
 
 
 def with_variables(tmp_path, **variables):
@@ -66,26 +82,5 @@ def with_variables(tmp_path, **variables):
     return judge(tmp_path / "hosts.yml")
 
 
-@pytest.mark.parametrize(("old", "new"), deprecated.VARIABLES.items())
-def test_deprecated_variable_is_validated_under_its_own_name(tmp_path, old, new):
-    verdict = with_variables(tmp_path, **{old: []})
-    assert (verdict.errors, verdict.warnings) == ([], [f"pve1: {old}: deprecated. Rename it to `{new}`"])
-    assert with_variables(tmp_path, **{old: [7]}).errors[0].startswith(f"pve1: {old}[0]")
-    assert "would be ignored" in with_variables(tmp_path, **{old: [], new: []}).errors[0]
-
-
 def test_results_of_an_earlier_play_are_no_unknown_variables(tmp_path):
-    assert with_variables(tmp_path, pve_access_result={}, **dict.fromkeys(deprecated.RESULTS, 1)).errors == []
-
-
-def test_deprecated_keys_of_a_finding(tmp_path):
-    (finding,) = with_variables(tmp_path, pve_host_swappiness="much").findings
-    keys = {"variable": "pve_host_swappiness", "expected": "an integer", "found": "'much'", "advice": ""}
-    assert deprecated.finding_keys(finding) == keys
-
-
-def test_deprecated_names_are_documented():
-    page = (ROOT / "docs/deprecated.md").read_text()
-    assert [
-        old for old, new in (deprecated.VARIABLES | deprecated.RESULTS).items() if f"`{old}` | `{new}" not in page
-    ] == []
+    assert with_variables(tmp_path, pve_access_result={}, pbs_server_result={}).errors == []

@@ -9,7 +9,7 @@ import yaml
 from ansible import template
 from ansible.errors import AnsibleLookupError
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError, Refused
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import declarations, resources
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
@@ -20,8 +20,14 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.value
 from validate_in_process import judge
 
 # As inside of the roles
-DEFAULTS = {**SPECS.defaults, **SPECS.referable}
+DEFAULTS = SPECS.defaults
 OVERRIDDEN = {name: "overridden" for name, one in SPECS.options.items() if "overridden" in one.get("choices", ())}
+REPLACEMENTS = {
+    "pve_ceph_config": "pve_ceph_settings",
+    "pve_ha_watchdog": "pve_host_watchdog",
+    "pve_mapping_config": "pve_mapping_resources",
+    "pve_storage_config": "pve_storage_definitions",
+}
 
 
 def run(**variables):
@@ -58,7 +64,6 @@ def test_overridden_removes_nothing_without_a_list(defaults):
     ("variable", "modules"),
     [
         ("pve_storage_definitions", {"storage"}),
-        ("pve_storage_config", {"storage"}),
         ("pve_mapping_resources", {"hardware_mapping"}),
         ("pve_guests", {"vm", "container"}),
         ("pve_guest_vms", {"vm"}),
@@ -73,28 +78,43 @@ def test_pve_guests_sets_the_state_of_both_kinds():
     assert [declarations.state_of(host, kind) for kind in ("vm", "container")] == ["deleted", "deleted"]
 
 
-def test_template_may_refer_to_a_list_that_is_not_set():
-    text = template.trust_as_template("{{ pve_ceph_pools + pve_guests + pve_storage_definitions }}")
-    assert Values("pve1", {"pve_host_packages": text}, DataLoader())["pve_host_packages"] == []
+def test_reference_to_a_list_that_is_not_set_is_no_empty_list():
+    text = template.trust_as_template("{{ pve_guests }}")
+    with pytest.raises(Refused, match="'pve_guests' is undefined"):
+        Values("pve1", {**DEFAULTS, "pve_guest_vms": text}, DataLoader()).get("pve_guest_vms")
 
 
-@pytest.fixture
-def removed_variable(monkeypatch):
-    monkeypatch.setitem(removed.REMOVED, "pve_storage_list", "Rename it to `pve_storage_definitions`")
-    return "pve1: pve_storage_list: this variable has been removed. Rename it to `pve_storage_definitions`"
+def refusal_of(variable):
+    return f"pve1: {variable}: this variable has been removed. Rename it to `{REPLACEMENTS[variable]}`"
+
+
+def test_each_removed_variable_has_a_replacement_that_exists():
+    assert removed.REMOVED.keys() == REPLACEMENTS.keys()
+    assert set(REPLACEMENTS.values()) <= SPECS.options.keys()
+    assert REPLACEMENTS.keys().isdisjoint([*SPECS.options, *DEFAULTS])
 
 
 @pytest.mark.parametrize("partial", [False, True])
-def test_playbooks_refuse_a_removed_variable(tmp_path, removed_variable, partial):
-    assert validated(tmp_path, {"pve_storage_list": []}, partial=partial).errors == [removed_variable]
+@pytest.mark.parametrize("variable", REPLACEMENTS)
+def test_playbooks_refuse_a_removed_variable(tmp_path, variable, partial):
+    assert validated(tmp_path, {variable: []}, partial=partial).errors == [refusal_of(variable)]
 
 
-def test_roles_refuse_a_removed_variable(removed_variable):
-    with pytest.raises(InputError, match=removed_variable):
-        tasks.task(run(pve_storage_list=[]), "storage.shared")
-    with pytest.raises(AnsibleLookupError, match=removed_variable):
-        list(tasks.looked_up(["ceph"], run(pve_storage_list=[]).variables, DataLoader()))
-    assert tasks.task(run(), "storage.shared").problems == []
+@pytest.mark.parametrize("variable", REPLACEMENTS)
+def test_roles_refuse_a_removed_variable(variable):
+    inside_role = run(**DEFAULTS, **{variable: []})
+    with pytest.raises(InputError, match=refusal_of(variable)):
+        tasks.task(inside_role, "storage.shared")
+    with pytest.raises(AnsibleLookupError, match=refusal_of(variable)):
+        list(tasks.looked_up(["ceph"], inside_role.variables, DataLoader()))
+    assert tasks.task(run(**DEFAULTS), "storage.shared").problems == []
+
+
+@pytest.mark.parametrize(("variable", "replacement"), REPLACEMENTS.items())
+def test_removed_variable_is_no_empty_list(variable, replacement):
+    variables = DEFAULTS | OVERRIDDEN | {variable: []}
+    assert replacement not in run(**variables).own.values
+    assert busy_modules(**variables) == set()
 
 
 @pytest.mark.parametrize("variable", ["pve_storage_defintions", "pve_storages", "pve_manage_ssh"])

@@ -22,7 +22,6 @@ import stat
 import time
 from typing import Any
 
-from ..core import deprecated
 from ..core.errors import Timeout
 from ..core.formats import Format, NewerFormat
 from ..core.wait import Deadline
@@ -251,7 +250,6 @@ def cluster_info(local: Membership, links: list[dict[str, Any]], quorum: dict[st
         "corosync_conf_local": local.local_conf is not None,
         "authkey_sha256": local.authkey_sha256,
         "unfinished": local.unfinished,
-        **deprecated.cluster_keys(local.unfinished),
         "votes": {name: (quorum or {}).get(name) for name in ("expected", "total")},
         # corosync shows a removed one until it is restarted
         "qdevice": {**found, "address": conf.qdevice}

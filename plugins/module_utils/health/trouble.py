@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A problem as the ledger of the watch stores it. An earlier release on another node cannot read any further field."""
+"""A problem as the ledger of the watch stores it. A further field needs a new number of the ledger's format."""
 
 from __future__ import annotations
 

@@ -113,8 +113,6 @@ class QDeviceInfo(TypedDict, total=False):
 class ClusterInfo(TypedDict, total=False):
     member: bool
     unfinished: str | None
-    half: str | None
-    half_joined: bool
     name: str | None
     nodeid: int | None
     config_version: int | None

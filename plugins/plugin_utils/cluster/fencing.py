@@ -17,17 +17,17 @@ def watchdog_finding(host: str, watchdogs: Sequence[WatchdogInfo], wanted: str) 
     drivers = {_name(one) for one in watchdogs}
     if not watchdogs:
         hint = "Check 'systemctl status watchdog-mux' and the kernel log"
-        return Finding("pve_ha_watchdog", f"no watchdog, expected {wanted}", hint, host)
+        return Finding("pve_host_watchdog", f"no watchdog, expected {wanted}", hint, host)
     if not any(one.get("active") for one in watchdogs):
         hint = "Check 'systemctl status watchdog-mux'"
-        return Finding("pve_ha_watchdog", f"watchdog {_listed(drivers)} is not in use", hint, host)
+        return Finding("pve_host_watchdog", f"watchdog {_listed(drivers)} is not in use", hint, host)
     if wanted in drivers:
         return None
     # watchdog-mux only loads a module if /dev/watchdog does not exist yet
     hint = "Reboot the node to change it"
     if drivers != {"softdog"}:
         hint += f", and add {_listed(drivers)} to pve_host_module_blacklist if it persists"
-    return Finding("pve_ha_watchdog", f"expected {wanted}, found {_listed(drivers)}", hint, host, warning=True)
+    return Finding("pve_host_watchdog", f"expected {wanted}, found {_listed(drivers)}", hint, host, warning=True)
 
 
 def _name(watchdog: WatchdogInfo) -> str:

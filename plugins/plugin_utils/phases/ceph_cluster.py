@@ -6,8 +6,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-
 from ...module_utils.node.answer import NodeInfo
 from ..ceph.layout import KINDS, Daemons, Layout, Networks, Source
 from ..ceph.members import Members
@@ -55,7 +53,7 @@ def _layout(host: Host) -> Layout:
         networks=Networks.choose(
             values.get("pve_ceph_network"), values.get("pve_ceph_cluster_network"), values.get("pve_networks", {})
         ),
-        source=Source(values.get("pve_ceph_release"), component(host), _deciding_url(host, known)),
+        source=Source(values.get("pve_ceph_release"), component(host), values.get("pve_ceph_repository_url")),
         leaving=Daemons(**{kind: values[f"pve_ceph_{kind}_remove"] for kind in KINDS}),
         osds={one.name: one.values["pve_ceph_osds"] for one in present},
         leaving_osds={one.name: one.values["pve_ceph_osds_remove"] for one in present},
@@ -75,20 +73,7 @@ def plan(host: Host) -> CephPlan:
 
 def release(host: Host, *, ahead: bool = False) -> Choice:
     known = _seen(host) if ahead else nodes(host)
-    return choose(known, host.values.get("pve_ceph_release"), _deciding_url(host, known))
-
-
-def _deciding_url(host: Host, known: Mapping[str, NodeInfo]) -> str | None:
-    """The mirror, unless it takes its release from a pve_ceph_release that is not set, and Ceph has a release already."""
-    cephs = [node["ceph"] for node in known.values() if node and node.get("ceph")]
-    given = host.values.get("pve_ceph_repository_url")
-    if (
-        given
-        and "pve_ceph_release" not in host.values
-        and any(one.get("version") or one["initialized"] for one in cephs)
-    ):
-        return str(given) if url(host, "reef") == url(host, "squid") else None
-    return given
+    return choose(known, host.values.get("pve_ceph_release"), host.values.get("pve_ceph_repository_url"))
 
 
 def component(host: Host, satellite: str = "") -> str:

@@ -26,14 +26,10 @@ def datacenter_options(host: Host) -> Data:
     return {"ha": policy} if policy else {}
 
 
-def _watchdog(host: Host) -> str | None:
-    return host.values.get("pve_ha_watchdog") or host.values.get("pve_host_watchdog")
-
-
 @FENCING.step("node_settings", leaf=True)
 def watchdog(host: Host) -> Work:
-    if wanted(host) and _watchdog(host):
-        yield Call({"config": {"watchdog": _watchdog(host)}}, comparison={"reboots": False})
+    if wanted(host) and (module := host.values.get("pve_host_watchdog")):
+        yield Call({"config": {"watchdog": module}}, comparison={"reboots": False})
 
 
 @FENCING.step("node_info", reads=True)
@@ -46,12 +42,12 @@ def read(host: Host) -> Work:
 def check(host: Host) -> Work:
     if not wanted(host):
         return
-    found = watchdog_finding(host.name, host.node["watchdogs"], _watchdog(host) or "softdog")
+    found = watchdog_finding(host.name, host.node["watchdogs"], host.values.get("pve_host_watchdog") or "softdog")
     # Proxmox VE loads the watchdog, and may not be installed yet
     early = not host.node["proxmox"]["installed"] if host.run.planning else host.run.check_mode
     if host.values["pve_ha_watchdog_check"] and not early and found and not found.warning:
         yield Problem(found)
-    if _watchdog(host) and found and found.warning:
+    if host.values.get("pve_host_watchdog") and found and found.warning:
         yield Note(found)
 
 

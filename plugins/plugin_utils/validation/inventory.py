@@ -11,7 +11,6 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, TypeVar
 
-from ...module_utils.core import deprecated
 from ...module_utils.core.findings import Finding
 from ...module_utils.resources.all import RESOURCES
 from ..common.findings import Place, looks_secret
@@ -22,6 +21,8 @@ from .specs import Specs
 from .values import Shared, Values, without_secrets
 
 Result = TypeVar("Result")
+# What a run leaves behind, as variables or as an artifact that AWX passes to the next job
+RESULTS = ("pbs_server_result", "pve_access_result", "proxmox_preflight")
 
 
 class Memory:
@@ -161,7 +162,7 @@ def unknown_variables(
 ) -> Iterator[Finding]:
     """Variables with a prefix of the collection that no role reads."""
     others = other_names()
-    known = {*specs.options, *deprecated.VARIABLES, *deprecated.RESULTS, *deprecated.RESULTS.values(), *REMOVED}
+    known = {*specs.options, *RESULTS, *REMOVED}
     yield from find_removed(name, variables)
     for variable in variables:
         if variable in others:

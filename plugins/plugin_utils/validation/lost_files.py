@@ -14,12 +14,12 @@ from typing import Any
 import yaml
 from ansible.parsing.dataloader import DataLoader
 
-from ...module_utils.core.deprecated import VARIABLES
 from ...module_utils.core.findings import Finding, did_you_mean
 from .files import SUFFIXES, compose, directories, read_text
+from .removed import REMOVED
 from .values import SPECS
 
-KNOWN = {*SPECS.options, *VARIABLES}
+KNOWN = {*SPECS.options, *REMOVED}
 # Such as old ones, which nobody expects Ansible to read
 SPARE = re.compile(r"^\.|~$|\.(bak|dist|example|md|off|old|orig|rej|sample|swp|disabled)$")
 _KEY = re.compile(r"""(?m)(?:^|[{,])[\s"']*(\w+)["']?\s*[:=]""")

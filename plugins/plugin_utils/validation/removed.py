@@ -10,8 +10,13 @@ from collections.abc import Container, Iterator
 
 from ...module_utils.core.findings import Finding
 
-# What to do instead, by variable, such as "Rename it to `pve_new_name`"
-REMOVED: dict[str, str] = {}
+# What to do instead, by variable
+REMOVED = {
+    "pve_ceph_config": "Rename it to `pve_ceph_settings`",
+    "pve_ha_watchdog": "Rename it to `pve_host_watchdog`",
+    "pve_mapping_config": "Rename it to `pve_mapping_resources`",
+    "pve_storage_config": "Rename it to `pve_storage_definitions`",
+}
 
 
 def find_removed(host: str, variables: Container[str]) -> Iterator[Finding]:

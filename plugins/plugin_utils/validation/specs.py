@@ -20,7 +20,6 @@ from ansible.module_utils.common.parameters import DEFAULT_TYPE_VALIDATORS
 from ansible.module_utils.common.validation import check_type_dict
 from ansible.module_utils.common.yaml import yaml_load
 
-from ...module_utils.core.deprecated import ONLY_FOR_REFERENCES
 from ...module_utils.core.findings import Finding, Invalid, did_you_mean, nearest
 from ...module_utils.core.parsers import read_bool, read_choice, read_int, read_list
 from ..common.findings import Place, listed, looks_secret
@@ -51,15 +50,11 @@ _RELATIONS = ("mutually_exclusive", "required_together", "required_one_of", "req
 
 @dataclass(frozen=True)
 class Specs:
-    """Argument specs, roles and defaults by variable. C(defaults) are not templated yet.
-
-    C(referable): defaults that templates see, although the variable is not set.
-    """
+    """Argument specs, roles and defaults by variable. C(defaults) are not templated yet."""
 
     options: dict[str, Mapping[str, Any]] = field(default_factory=dict)
     roles: dict[str, str] = field(default_factory=dict)
     defaults: dict[str, Any] = field(default_factory=dict)
-    referable: dict[str, Any] = field(default_factory=dict)
 
     def of(self, role: str, also: Iterable[str] = ()) -> Specs:
         """Those of one role, and these variables."""
@@ -82,7 +77,6 @@ def load_specs(roles: Path, load: Load) -> Specs:
         file = role / "defaults" / "main.yml"
         if file.is_file():
             specs.defaults.update(load(str(file)) or {})
-    specs.referable.update({name: specs.defaults.pop(name) for name in ONLY_FOR_REFERENCES if name in specs.defaults})
     return specs
 
 

@@ -13,13 +13,12 @@ from typing import Any
 
 from ansible.parsing.splitter import parse_kv
 
-from ...module_utils.core.deprecated import VARIABLES
 from ...module_utils.core.findings import Finding, did_you_mean
 from ...module_utils.core.grouping import grouped
 from ..common import ip
 from ..common.findings import sentences
 from ..preflight.limits import Rules
-from . import design, lost_files, placement, renamed, resources, surroundings
+from . import design, lost_files, placement, resources, surroundings
 from .files import ambiguous
 from .inventory import Inventory, Reader, unknown_variables
 from .rules import (
@@ -138,11 +137,10 @@ def validate(source: Source) -> Verdict:
         *_imported(source),
         *controller_files.password_lookups(source.variables),
     ]
-    misread = list(ambiguous(source.variables, source.arguments, {*specs.options, *VARIABLES}, source.loader))
+    misread = list(ambiguous(source.variables, source.arguments, specs.options, source.loader))
     for name, variables in source.variables.items():
         findings += unknown_variables(name, variables, specs, source.prefixes)
-        findings += renamed.deprecations(name, variables)
-    hosts = {name: reader.host(name, renamed.with_new_names(source.variables[name]), specs) for name in source.hosts}
+    hosts = {name: reader.host(name, source.variables[name], specs) for name in source.hosts}
     backup = {
         name: hosts.get(name) or reader.host(name, source.variables[name], _of_server(source.variables[name]))
         for name in _servers(source)
@@ -158,7 +156,6 @@ def validate(source: Source) -> Verdict:
             )
         )
     findings = reader.without_secrets([*reader.findings, *findings])
-    findings = [renamed.as_written(one, source.variables.get(one.host, {})) for one in findings]
     findings = list(_of_given(source, findings)) if source.partial else findings
     # a misread number causes other findings as well
     said = {_INDEX.sub("", one.path) for one in misread}

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
@@ -23,7 +22,7 @@ from ...module_utils.core.findings import Finding, Invalid
 from ...module_utils.core.masking import masked
 from ...module_utils.core.url_secrets import mask_paths, mask_text
 from ..common.findings import HIDDEN, Place, looks_secret
-from . import presence, renamed
+from . import presence
 from .answers import as_typed
 from .default_inputs import inputs
 from .forms import converted
@@ -41,7 +40,6 @@ _LARGE = 200
 # As the lookups file and template say it
 _RELATIVE_FILE = re.compile(r"(?:access(?:ing)? the file '|locate file in lookup: |the template file )[^/~]")
 _FROM_INVENTORY = "A relative path starts in the collection, not beside your playbook. Begin it with inventory_dir"
-_OWN_DEFAULT = re.compile(r"\b(p\w+)\s*\|\s*(?:default|d)\b")
 
 
 class Missing(Refused, KeyError):
@@ -86,12 +84,6 @@ class Values(Mapping[str, Any]):
         """With C(shared), null keys are left out, as rules expect. Modules tell them from missing ones."""
         self.host, self._loader, self._shared = host, loader, shared
         self._written = {**SPECS.defaults, **variables}
-        # inside a role, its defaults are among the variables
-        for name, default in SPECS.referable.items():
-            if isinstance(self._written.get(name), str) and self._written[name] == default:
-                del self._written[name]
-        self._written |= renamed.select_renamed(self._written)
-        self._fallbacks: Mapping[str, object] = SPECS.referable
         self._read: dict[str, Reading] = {}
 
     def __getitem__(self, name: str) -> Any:
@@ -119,11 +111,9 @@ class Values(Mapping[str, Any]):
         return list(self.read(name).absent.values())
 
     def assuming(self, **variables: object) -> Values:
-        """The values that the host would have with these variables. A template's own default for one that is not set stays."""
+        """The values that the host would have if those of these variables that are set had other values."""
         replaced = {name: value for name, value in variables.items() if name in self._written}
-        found = Values(self.host, {**self._written, **replaced}, self._loader)
-        found._fallbacks = {**self._fallbacks, **variables}
-        return found
+        return Values(self.host, {**self._written, **replaced}, self._loader)
 
     def evaluate(self, expression: str) -> Any:
         """For what only a lookup of Ansible can tell. The expression is code of this collection, never input."""
@@ -163,23 +153,13 @@ class Values(Mapping[str, Any]):
 
     @cached_property
     def _templar(self) -> template.Templar:
-        return template.Templar(loader=self._loader, variables={**self._fallbacks, **self._written})
+        return template.Templar(loader=self._loader, variables=self._written)
 
     def _templated(self, values: list[object]) -> list[object]:
-        """Without those that are C(omit). A template's own default comes before that of an earlier release."""
+        """Without those that are C(omit)."""
         require_small_references([str(values)], self._written)
-        own = set(_OWN_DEFAULT.findall(str(values))) & self._fallbacks.keys()
-        if own:
-            others = {name: value for name, value in self._fallbacks.items() if name not in own}
-            # it may also use the variable without a default
-            with suppress(AnsibleError):
-                strict = template.Templar(loader=self._loader, variables={**others, **self._written})
-                return self._templated_by(strict, values)
-        return self._templated_by(self._templar, values)
-
-    def _templated_by(self, templar: template.Templar, values: list[object]) -> list[object]:
         try:
-            return list(without(plain(templar.template(values)), self._written.get("omit")))
+            return list(without(plain(self._templar.template(values)), self._written.get("omit")))
         except AnsibleError:
             raise
         except Exception as error:  # before ansible-core 2.19, whatever a filter raises
@@ -189,7 +169,7 @@ class Values(Mapping[str, Any]):
         """Most templates are defaults of roles, and most of those have the same result on every host."""
         if self._shared is None or written is not SPECS.defaults.get(name) or not isinstance(written, str):
             return self._templated([written])
-        used = inputs(written, {**self._fallbacks, **self._written})
+        used = inputs(written, self._written)
         if used is None:
             return self._templated([written])
         key = (written, repr(used))

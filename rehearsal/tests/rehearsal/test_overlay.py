@@ -24,7 +24,7 @@ pve:
     ansible_user: admin
     ansible_ssh_common_args: -J bastion
     pve_plan_approved: plan.json
-    pve_storage_config: [{storage: nas, type: nfs, server: 192.0.2.20, export: /a}]
+    pve_storage_definitions: [{storage: nas, type: nfs, server: 192.0.2.20, export: /a}]
     pve_cluster_name: "{{ secret }}"
 others:
   hosts:
@@ -54,9 +54,7 @@ def test_the_overlay_wins(tmp_path):
 
     replaced = Replaced({"pve1": {"pve_storage_definitions": TEXTS}}, [])
     overlay.write(tmp_path / "twin", hosts, replaced, tmp_path / "rack")
-    shown = (
-        "[pve_storage_config, pve_storage_definitions is defined, pve_plan_approved, ansible_user, ansible_ssh_port,"
-    )
+    shown = "[pve_storage_definitions, pve_plan_approved, ansible_user, ansible_ssh_port,"
     shown += " ansible_connection, 'bastion' in ansible_ssh_common_args] | to_json"
     play = {"hosts": "pve1", "gather_facts": False, "vars": {"ansible_python_interpreter": sys.executable}}
     play["tasks"] = [
@@ -66,7 +64,7 @@ def test_the_overlay_wins(tmp_path):
     (tmp_path / "play.yml").write_text(json.dumps([play]))
     command = ["ansible-playbook", "-i", "hosts.yml", "-i", "twin/hosts.yml", "play.yml"]
     subprocess.run(command, cwd=tmp_path, stdin=subprocess.DEVNULL, capture_output=True, check=True)
-    assert json.loads((tmp_path / "seen").read_text()) == [TEXTS, False, None, "root", 22, "ssh", False]
+    assert json.loads((tmp_path / "seen").read_text()) == [TEXTS, None, "root", 22, "ssh", False]
 
 
 def test_other_groups_by_extra_variables(tmp_path):

@@ -18,6 +18,3 @@ pbs_server_datasets_remove: []
 pbs_server_mounts: []
 pbs_server_datastores_remove: []
 pbs_server_state: merged
-# Only for inventories that refer to a default of an earlier release. The role takes these values as not set.
-pbs_server_packages: "{{ __pve_unset | default(['chrony']) }}"
-pbs_server_repository: "{{ __pve_unset | default('no-subscription') }}"

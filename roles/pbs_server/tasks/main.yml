@@ -47,11 +47,6 @@
   register: pbs_server_result
   no_log: "{{ lookup('baremetal.proxmox.due', 'backup_server.secret') }}"
 
-- name: Set the deprecated result pbs_server_tokens_made
-  ansible.builtin.set_fact:
-    pbs_server_tokens_made: "{{ pbs_server_result.modules.pbs_token | default({'changed': false, 'changes': []}) }}"
-  no_log: true
-
 - name: Set the subscription key
   baremetal.proxmox.step: {name: backup_server.subscription}
   no_log: true

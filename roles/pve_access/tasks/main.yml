@@ -11,6 +11,3 @@
   delegate_to: "{{ lookup('baremetal.proxmox.decided', 'resources.keeper') }}"
   register: pve_access_result
   no_log: "{{ lookup('baremetal.proxmox.due', 'resources.secret') }}"
-
-- name: Set deprecated results
-  ansible.builtin.import_tasks: deprecated.yml

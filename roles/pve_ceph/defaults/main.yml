@@ -21,14 +21,3 @@ pve_ceph_rgw_memory: 2G
 pve_ceph_health_accept: []
 pve_ceph_health_timeout: 600
 pve_ceph_external: []
-# Only for inventories that refer to a default of an earlier release. The role takes these values as not set.
-pve_ceph_release: "{{ __pve_unset | default('squid') }}"
-pve_ceph_config: "{{ __pve_unset | default([]) }}"
-pve_ceph_crush_rules: "{{ __pve_unset | default([]) }}"
-pve_ceph_pools: "{{ __pve_unset | default([]) }}"
-pve_ceph_filesystems: "{{ __pve_unset | default([]) }}"
-pve_ceph_rgw_users: "{{ __pve_unset | default([]) }}"
-pve_ceph_rgw_buckets: "{{ __pve_unset | default([]) }}"
-pve_ceph_settings: "{{ pve_ceph_config | default([]) }}"
-pve_ceph_repository: >-
-  {{ 'manual' if pve_host_repository | default('') == 'none' else pve_host_repository | default('no-subscription') }}

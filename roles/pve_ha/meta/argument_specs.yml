@@ -58,12 +58,6 @@ argument_specs:
         type: str
         choices: [conditional, failover, freeze, migrate]
         description: What happens to HA guests when their node shuts down. If not set, the current policy is kept.
-      pve_ha_watchdog:
-        type: str
-        description: >-
-          Kernel module of the watchdog that resets a node without quorum, such as C(ipmi_watchdog). A change takes effect at
-          the next boot. If no module is set, a node keeps its current watchdog, which is C(softdog) on a new installation.
-          Defaults to C(pve_host_watchdog).
       pve_ha_watchdog_check:
         type: bool
         default: true

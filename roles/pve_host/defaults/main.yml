@@ -6,6 +6,3 @@ pve_host_cluster_name: "{{ pve_cluster_name | default('') }}"
 pve_host_microcode: true
 pve_host_reboot: fresh
 pve_host_reboot_timeout: 900
-# Only for inventories that refer to a default of an earlier release. The role takes these values as not set.
-pve_host_packages: "{{ __pve_unset | default(['postfix', 'open-iscsi', 'chrony']) }}"
-pve_host_repository: "{{ __pve_unset | default('no-subscription') }}"

@@ -119,8 +119,8 @@ argument_specs:
       pve_host_watchdog:
         type: str
         description: >-
-          Kernel module of the HA watchdog, such as C(ipmi_watchdog). Proxmox VE uses C(softdog) by default. Takes effect
-          after a reboot.
+          Kernel module of the HA watchdog, such as C(ipmi_watchdog). Takes effect after a reboot. If not set, a node keeps
+          its current watchdog, which is C(softdog) on a new installation.
       pve_host_unattended_upgrades:
         type: str
         choices: [absent, security]
@@ -140,9 +140,4 @@ argument_specs:
     short_description: Ensure Python is installed
     description:
       - For other roles that may be the first to run on a bare host.
-    options: {}
-  dpkg:
-    short_description: Finish interrupted package installations (deprecated)
-    description:
-      - Deprecated, use M(baremetal.proxmox.packages), which does this before every installation.
     options: {}

@@ -8,6 +8,3 @@ pve_storage_datasets_remove: []
 pve_storage_iscsi_logins: []
 pve_storage_shared: []
 pve_storage_state: merged
-# Only for inventories that refer to a default of an earlier release. The role takes these values as not set.
-pve_storage_config: "{{ __pve_unset | default([]) }}"
-pve_storage_definitions: "{{ pve_storage_config | default([]) }}"

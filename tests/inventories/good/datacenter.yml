@@ -3,7 +3,7 @@
 pve:
   hosts:
     pve1: {ansible_host: 192.0.2.11}
-    pve2: {ansible_host: 192.0.2.12, pve_ha_watchdog: ipmi_watchdog}
+    pve2: {ansible_host: 192.0.2.12, pve_host_watchdog: ipmi_watchdog}
     pve3: {ansible_host: 192.0.2.13, pve_datacenter_node_options: {description: "Unit {{ inventory_hostname[-1] }}"}}
   vars:
     pve_cluster_name: datacenter

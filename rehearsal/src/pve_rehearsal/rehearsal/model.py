@@ -37,10 +37,10 @@ class Host:
     """A host of a valid inventory.
 
     group: pve or pbs; debian for the QDevice's host; None for one that the playbooks do not use.
-    given: the collection's variables that the inventory sets, templated, under their current names.
+    given: the collection's variables that the inventory sets, templated.
     values: the same with checked types, and with the roles' defaults.
     others: its other variables that are text, such as ansible_host.
-    renamed: the deprecated names under which it sets variables. extra: the names of extra variables.
+    extra: the names of extra variables.
     secrets: what no note may show. also_server: a node that is in the group pbs, too.
     """
 
@@ -49,7 +49,6 @@ class Host:
     given: dict[str, Any] = field(default_factory=dict)
     values: dict[str, Any] = field(default_factory=dict)
     others: dict[str, str] = field(default_factory=dict)
-    renamed: list[str] = field(default_factory=list)
     extra: list[str] = field(default_factory=list)
     secrets: list[str] = field(default_factory=list)
     also_server: bool = False

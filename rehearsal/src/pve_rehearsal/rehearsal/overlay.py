@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.deprecated import VARIABLES
 
 from pve_rehearsal.rack.errors import RackError
 from pve_rehearsal.rehearsal import machine
@@ -98,8 +97,7 @@ def write(directory: Path, hosts: list[Host], replaced: Replaced, rack_dir: Path
         found = _own(host, rack_dir) | replaced.variables.get(host.name, {}) if host.group else login(rack_dir)
         if stuck := sorted(found.keys() & set(host.extra) - files[LOGIN].keys()):
             raise RackError(f"{host.name}: {stuck[0]}: the twin has to replace it, so it cannot be in VARS")
-        old = {new: old for old, new in VARIABLES.items() if old in host.renamed}
-        files[f"host_vars/{host.name}.yml"] = {old.get(name, name): value for name, value in found.items()}
+        files[f"host_vars/{host.name}.yml"] = found
     for name, variables in files.items():
         (directory / name).parent.mkdir(parents=True, exist_ok=True)
         (directory / name).write_text(yaml.dump(variables, Dumper=_Dumper, sort_keys=False, width=1 << 20))

@@ -27,13 +27,11 @@ from pve_rehearsal.rehearsal.model import QDEVICE, Host
 
 def _host(name: str, group: str | None, variables: dict[str, Any], loader: DataLoader) -> Host:
     # Only Ansible's loader finds the collection
-    from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation import presence, renamed
+    from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation import presence
     from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Shared, Values
 
     if group is None:
         return Host(name, None)
-    old = [one for one in renamed.VARIABLES if one in variables]
-    variables = dict(renamed.with_new_names(variables))
     values = Values(name, variables, loader, Shared())
     ours = {one: values.read(one) for one in SPECS.options}
     rest = {one: values.read(one).value for one in variables if one not in ours and one not in ("hostvars", "vars")}
@@ -48,7 +46,6 @@ def _host(name: str, group: str | None, variables: dict[str, Any], loader: DataL
         },
         values={one: read.value for one, read in ours.items() if read.value is not None},
         others={one: str(value) for one, value in rest.items() if isinstance(value, (str, int))},
-        renamed=old,
         secrets=sorted(values.secrets()),
     )
 

@@ -17,12 +17,12 @@ def test_fencing() -> None:
     verdict = ha_fencing(seen, wanted=wanted)
     assert verdict == {
         "findings": [
-            "pve2: pve_ha_watchdog: no watchdog, expected softdog. Check 'systemctl status watchdog-mux' and the kernel log",
-            "pve5: pve_ha_watchdog: watchdog iTCO_wdt is not in use. Check 'systemctl status watchdog-mux'",
+            "pve2: pve_host_watchdog: no watchdog, expected softdog. Check 'systemctl status watchdog-mux' and the kernel log",
+            "pve5: pve_host_watchdog: watchdog iTCO_wdt is not in use. Check 'systemctl status watchdog-mux'",
         ],
         "notes": [
-            "pve3: pve_ha_watchdog: expected ipmi_watchdog, found softdog. Reboot the node to change it",
-            "pve4: pve_ha_watchdog: expected softdog, found iTCO_wdt. Reboot the node to change it, and add iTCO_wdt to"
+            "pve3: pve_host_watchdog: expected ipmi_watchdog, found softdog. Reboot the node to change it",
+            "pve4: pve_host_watchdog: expected softdog, found iTCO_wdt. Reboot the node to change it, and add iTCO_wdt to"
             " pve_host_module_blacklist if it persists",
         ],
     }

@@ -14,7 +14,7 @@ NODE = {"watchdogs": [{"driver": "ipmi_watchdog", "active": True}], "proxmox": {
 
 @pytest.mark.parametrize(
     ("given", "modules"),
-    [({}, []), ({"pve_host_watchdog": "iTCO_wdt"}, ["iTCO_wdt"]), ({"pve_ha_watchdog": "softdog"}, ["softdog"])],
+    [({}, []), ({"pve_host_watchdog": "iTCO_wdt"}, ["iTCO_wdt"])],
 )
 def test_existing_hardware_watchdog(given, modules):
     variables = {"inventory_hostname": "pve1", "ansible_play_hosts": ["pve1"], SEEN: {"node": NODE}}

@@ -13,7 +13,6 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine imp
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import base, ceph_cluster
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import READ, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.debian import PBS, PVE
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS
 
 OFFICIAL = "https://enterprise.proxmox.com/debian/pve"
 
@@ -27,7 +26,7 @@ def host(*, installed=True, present=None, **variables):
         "enterprise": dict.fromkeys(("pve", "pbs"), present) if present else {},
     }
     own = {"inventory_hostname": "pve1", "groups": {"pve": ["pve1"]}, "ansible_play_hosts": ["pve1"]}
-    return Run({**SPECS.referable, **own, READ: {"node": node}, **variables}, DataLoader()).own
+    return Run({**own, READ: {"node": node}, **variables}, DataLoader()).own
 
 
 @pytest.mark.parametrize("product", [PVE, PBS], ids=["node", "server"])

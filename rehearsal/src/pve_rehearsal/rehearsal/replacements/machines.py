@@ -66,9 +66,8 @@ def kernel(draft: Draft) -> None:
             if f"pve_host_{name}" in draft.host.given:
                 draft.note(f"pve_host_{name}", "has no effect on the kernel, which containers share with their host")
         return
-    for variable in ("pve_host_watchdog", "pve_ha_watchdog"):
-        if draft.get(variable):
-            draft.set(variable, "softdog", "softdog")
+    if draft.get("pve_host_watchdog"):
+        draft.set("pve_host_watchdog", "softdog", "softdog")
     draft.edit("pve_host_modules", lambda one: (None, f"{one} is left out") if _DRIVERS.fullmatch(one) else None)
     too_large = "is left out, because the machines have little memory"
     draft.edit("pve_host_cmdline", lambda one: (None, f"{one} {too_large}") if _RESERVES_MEMORY.search(one) else None)

@@ -154,8 +154,6 @@ def test_facts(world: World) -> None:
         "corosync_conf_local": True,
         "authkey_sha256": sha(KEY),
         "unfinished": None,
-        "half": None,
-        "half_joined": False,
         "votes": {"expected": 2, "total": 2},
         "qdevice": None,
     }
@@ -164,17 +162,12 @@ def test_facts(world: World) -> None:
 def test_facts_of_a_bare_machine(world: World) -> None:
     bare(world)
     facts = membership.cluster_info(read(world), [], None)
-    assert {
-        name: facts[name]
-        for name in ("member", "name", "nodeid", "nodes", "unfinished", "half", "half_joined", "votes")
-    } == {
+    assert {name: facts[name] for name in ("member", "name", "nodeid", "nodes", "unfinished", "votes")} == {
         "member": False,
         "name": None,
         "nodeid": None,
         "nodes": [],
         "unfinished": None,
-        "half": None,
-        "half_joined": False,
         "votes": {"expected": None, "total": None},
     }
 

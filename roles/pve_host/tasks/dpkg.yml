@@ -1,4 +1,0 @@
----
-- name: Finish interrupted package installations
-  baremetal.proxmox.packages:
-    name: []
