@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from ..api.connection import Api
 from ..core.errors import ApiError, ProxmoxError, TaskError
+from ..core.findings import Finding
 from ..core.reader import require_reader
 from ..core.wait import Deadline, despite_lost_answers
 from ..guests.guest import BACKUP_LOCK, Guest
@@ -59,14 +60,17 @@ def start_stopped(api: Api, guest: Guest) -> Guest:
     return settling.until_switched(api, guest, is_on=True)
 
 
-def _refuse_rebalancing(api: Api, guest: Guest) -> None:
-    view = ClusterView(api)
+def find_rebalancing(view: ClusterView, guest: Guest) -> Finding | None:
+    """Return why a start could cost the volumes that a recovery keeps."""
     for node in filter(view.is_online, view.list_held_nodes(guest.vmid)):
         if view.rebalances_on_start and view.read_status(guest).is_managed:
-            problem = (
-                f"guest {guest.vmid} is not started, because HA could migrate it to {node}, whose volumes may be newer"
-            )
-            raise ProxmoxError(problem, hint=advise_finishing(node))
+            return Finding("", f"HA could migrate it to {node}, whose volumes may be newer", advise_finishing(node))
+    return None
+
+
+def _refuse_rebalancing(api: Api, guest: Guest) -> None:
+    if risk := find_rebalancing(ClusterView(api), guest):
+        raise ProxmoxError(f"guest {guest.vmid} is not started, because {risk.problem}", hint=risk.hint)
 
 
 def stop(api: Api, guest: Guest, seconds: int | None) -> Guest:

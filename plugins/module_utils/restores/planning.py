@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from typing import Any
 
+from ..control.power import find_rebalancing
 from ..core import units, wording
 from ..core.effects import DESTROYS, INTERRUPTS
 from ..core.findings import Finding, Invalid, listed, missing
@@ -274,12 +275,16 @@ class RestorePlan:
         found += choice.doubts(self.catalog, backup, item, self.restorer.existing(present) if present else None)
         replicas = self._old_replicas(vmid, node, saved, layout)
         found += [*replicas.warnings, *failing_jobs(self.view, vmid, saved, layout), *self._orphans(vmid, node)]
+        job = self._job(vmid, node, backup, saved, layout, item)
+        if present and job.start and (risk := find_rebalancing(self.view, present)):
+            hint = f"{risk.hint}. To restore it without a start, set start: false"
+            found.append(Finding("", f"it could not start again, because {risk.problem}", hint))
         self.findings += [one.inside(where) for one in found]
         if all(one.warning for one in found):
             take_space(self.view, needs, node)
             self._placement.promise(node, saved.memory)
             self._placement.nodes[vmid] = node
-            self.jobs.append(replace(self._job(vmid, node, backup, saved, layout, item), replicas=replicas))
+            self.jobs.append(replace(job, replicas=replicas))
 
     def _old_replicas(self, vmid: int, node: str, saved: Saved, layout: Layout) -> OldReplicas:
         api = self.restorer.api

@@ -14,6 +14,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import los
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_maintenance import NodeMaintenance
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import DatacenterOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
@@ -288,6 +289,21 @@ def test_start_that_ha_would_rebalance_is_refused_before_other_changes(site):
     site.call("PUT", "/cluster/options", crs="ha-rebalance-on-start=1")
     result = site.module(VirtualMachine, config=[{"vmid": 101, "cores": 3, "running": True}])
     assert COMMAND in result["msg"] and site.writes == []
+
+
+@pytest.mark.parametrize("check", [True, False])
+def test_restore_does_not_stop_a_guest_that_it_could_not_start_again(site, check):
+    def restore(**item):
+        options = {"guests": [{"vmid": 101, **item}], "allow_replace": ["101 web"], "check": check}
+        return site.run(lambda connect: GuestRestore(connect).run(), **options)
+
+    fail_over_and_boot(site)
+    site.back_up(101)
+    site.call("PUT", "/cluster/options", crs="ha-rebalance-on-start=1")
+    assert COMMAND in restore()["msg"]
+    assert site.writes == [] and site.runs(101)
+    result = restore(start=False)
+    assert result["changed"] and not result.get("failed")
 
 
 def test_load_balancing_is_not_turned_on_meanwhile(site):
