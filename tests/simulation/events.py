@@ -312,14 +312,10 @@ def _draw_return(story, node, latest=6):
     return {"kind": "node returns", "counts": "writes", "at": story.random.randint(1, latest), "node": node}
 
 
-def _draw_restore_fault(story, variant):
-    """The run dies when the guest's configuration has made way, or the storage fills up after the plan was made."""
-    guest = story.guest(story.subject)
-    if variant == "parked":
-        once = f"priv/baremetal-proxmox-lost-guests/{guest.vmid}.conf"
-        return {"kind": "killed", "counts": "calls", "at": 1, "once": once}
-    storage = story.pick([volid.partition(":")[0] for volid in guest.volumes.values()])
-    return {"kind": "storage full", "counts": "writes", "at": 2, "storage": storage, "lasts": "the run"}
+def _draw_kill_when_parked(story):
+    """The run dies when the guest's configuration has made way."""
+    once = f"priv/baremetal-proxmox-lost-guests/{story.guest(story.subject).vmid}.conf"
+    return {"kind": "killed", "counts": "calls", "at": 1, "once": once}
 
 
 def _draw_recovery(story, variant=None):
@@ -341,8 +337,8 @@ def _draw_recovery(story, variant=None):
         story.require(story.subject in story.state.guests)
         option = "pve_recover_exclude" if variant == "excluding" else "pve_recover_guests"
         return {"nodes": ",".join(lost), "options": {option: [story.subject]}}
-    if variant in ("parked", "crowded"):
-        return {"nodes": ",".join(lost), "options": {}, "faults": [_draw_restore_fault(story, variant)]}
+    if variant == "parked":
+        return {"nodes": ",".join(lost), "options": {}, "faults": [_draw_kill_when_parked(story)]}
     if variant == "overtaken":
         return {"nodes": ",".join(nodes), "options": chosen, "faults": [_draw_return(story, nodes[0])]}
     return {"nodes": ",".join(nodes), "options": chosen, **_draw_halfway(story, variant)}
@@ -366,6 +362,8 @@ def recover(story, nodes, options):
 
 def _draw_drill(story, variant=None):
     vmid = _pick_saved_guest(story)
+    if variant in ("true", "false"):
+        return {"vmid": vmid, "options": {"pve_drill_checks": {vmid: variant}}}
     options = story.pick([{}, {"pve_drill_checks": {vmid: story.pick(["true", "false"])}}])
     return {"vmid": vmid, "options": options, **_draw_halfway(story, variant)}
 
@@ -480,6 +478,8 @@ def new_boot_disk(story, node):
 
 
 def _draw_storage(story, variant=None):
+    if variant == "returned":
+        return {"storage": "tank", "node": story.pick(story.list_recovered())}
     if variant == "copy":
         return {"storage": story.pick(["tank", "tank", "backup"]), "node": None}
     storage = story.pick([*story.storages, "backup"])

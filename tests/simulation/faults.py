@@ -124,6 +124,8 @@ class Faults:
         self._end_outages(lambda fault, _began: fault["lasts"] == "until a task ends")
 
     def after_run(self):
+        self.world.deaf_guests, self.world.can_start_guests = set(), True
+        self.world.filled_for_run.clear()
         self._end_outages(lambda _fault, _began: True)
 
     def _end_outages(self, is_over):

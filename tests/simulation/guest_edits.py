@@ -129,6 +129,11 @@ class GuestAuthor(Author):
         item = self._draw_plain_guest(guest["kind"], storage="nas", node=self._existing(guest).node)
         return [set_item("pve_guests", **item)]
 
+    def add_local_neighbor(self):
+        """Add a guest that cannot leave the node of the subject."""
+        item = self._draw_plain_guest("vm", storage="local", node=self._existing(self.guest()).node)
+        return [set_item("pve_guests", **item)]
+
     def add_distant_ha(self):
         """Add an HA guest on another node than that of the subject."""
         home = self._existing(self.guest()).node

@@ -6,15 +6,18 @@ A meddling is a fault (faults.py) about the subject of a situation, whose step n
     recover!vmid_is_taken@2-6       before a write of the run, here one from the second to the sixth
     apply!vmid_is_taken@POST.*qemu$ before the first call whose "METHOD path" has this pattern
 
-From that moment on, it waits until it is possible. What it changes counts as part of C(run.before), so the invariants protect it
+A pattern may have the {node} and the {kind} of the subject. A step may have several meddlings.
+From its moment on, it waits until it is possible. What it changes counts as part of C(run.before), so the invariants protect it
 like anything else, and do not blame the run for it. C(run.outcome.struck) has its name.
 """
 
+import json
 import re
 from collections.abc import Callable
 from dataclasses import dataclass
 
 from pvestandin import guests, maintenance, pvefiles
+from pvestandin.storage import volumes
 
 from .state import State, read_guest
 from .world import TEMPLATE, Incidents, World
@@ -70,7 +73,7 @@ def draw(story, words):
     if writes := re.fullmatch(r"(\d+)(?:-(\d+))?", moment):
         fault["at"] = story.random.randint(int(writes[1]), int(writes[2] or writes[1]))
     else:
-        fault["call"] = moment
+        fault["call"] = moment.format(node=guest.node, kind=guest.kind) if guest else moment
     node = guest.node if guest else story.pick(story.world.online)
     return {**fault, "vmid": story.subject, "node": node, "storage": story.pick(storages or story.storages)}
 
@@ -94,7 +97,7 @@ def _is_stopped(scene):
     return guest and not guest.runs_on and guest.node in scene.world.online and "lock" not in guest.config
 
 
-@meddling(_is_stopped, r"GET /nodes/\w+/(qemu|lxc)$", passes=4)
+@meddling(_is_stopped, "GET /nodes/{node}/{kind}$", passes=1)
 def guest_is_started(scene):
     scene.world.call("POST", f"{scene.guest.path}/status/start")
 
@@ -118,3 +121,56 @@ def vmid_is_taken(scene):
     world.call("POST", path, vmid=scene.vmid, **settings)
     world.call("POST", f"{path}/{scene.vmid}/status/start")
     world.data.write(filter(None, [scene.guest]))
+
+
+def _is_ready_for_power_off(scene):
+    record = scene.world.pve / "priv/baremetal-proxmox-shutdown.json"
+    return _is_stopped(scene) and record.exists() and json.loads(record.read_text()).get("stopped")
+
+
+@meddling(_is_ready_for_power_off, "GET /nodes/{node}/{kind}$")
+def guest_is_started_late(scene):
+    guest_is_started(scene)
+
+
+@meddling(lambda scene: scene.node not in maintenance.notes()["nodes"], "POST .*/status/start")
+def maintenance_is_begun(scene):
+    with scene.world.on(scene.node):
+        maintenance.ask("enable", scene.node)
+    scene.world.rounds(2)
+
+
+@meddling(lambda _scene: True, "0")
+def guest_ignores_shutdown(scene):
+    scene.world.deaf_guests.add(scene.vmid)
+
+
+@meddling(lambda _scene: True, "0")
+def starts_fail(scene):
+    scene.world.can_start_guests = False
+
+
+def _list_shared_volumes(scene):
+    return [volid for volid in scene.guest.volumes.values() if volid.startswith("nas:")] if scene.guest else []
+
+
+def _is_being_recovered(scene):
+    """The recovery has made its plan, and has noted that the volumes of the subject will be outdated."""
+    record = scene.world.pve / "priv/baremetal-proxmox-losses.json"
+    return record.exists() and json.loads(record.read_text())["guests"].get(scene.vmid, {}).get("outdated")
+
+
+@meddling(_is_being_recovered)
+def storage_is_filled(scene):
+    scene.world.filled_for_run.add(scene.storage)
+
+
+@meddling(lambda scene: _is_being_recovered(scene) and _list_shared_volumes(scene))
+def shared_volume_vanishes(scene):
+    with scene.world.on_member():
+        volumes.free(_list_shared_volumes(scene)[-1])
+
+
+@meddling(lambda _scene: True)
+def rebalancing_is_enabled(scene):
+    scene.world.call("PUT", "/cluster/options", crs="ha-rebalance-on-start=1")

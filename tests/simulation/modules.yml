@@ -20,3 +20,7 @@
     - name: Roll guests back
       baremetal.proxmox.guest_rollback: "{{ rollback }}"
       when: rollback is defined
+
+    - name: Remove a node
+      baremetal.proxmox.node_remove: "{{ removal }}"
+      when: removal is defined

@@ -12,11 +12,13 @@ FOREIGN = ("201", "202", "203")
 
 def _draw_foreign_guest(story, variant=None):
     """It gets the VMID of a guest that is gone, or a new one."""
-    gone = story.subject if variant == "successor" else None
+    gone = story.subject if variant in ("successor", "other_kind") else None
     vmid = story.pick([one for one in ([gone] if gone else FOREIGN) if one not in story.state.guests])
     story.subject = vmid
     drawn = {"vmid": vmid, **draw_node("on")(story), "storage": story.pick(story.storages)}
     kinds = [item["kind"] for item in story.checkout.variables.get("pve_guests", ()) if str(item["vmid"]) == vmid]
+    if variant == "other_kind":
+        return {**drawn, "kind": "container" if "vm" in kinds else "vm"}
     return {**drawn, "kind": story.pick([*kinds * 4, *story.kinds])}
 
 
@@ -151,6 +153,25 @@ class Hands:
         guest, volume = self._guest(), f"{self.pick(self.story.storages)}:1"
         settings = {"scsi3": volume} if guest.kind == "qemu" else {"mp3": f"{volume},mp=/data,backup=1"}
         return self._configure(guest, **settings)
+
+    def add_shared_volume(self):
+        guest = self._guest()
+        settings = {"scsi2": "nas:1"} if guest.kind == "qemu" else {"mp2": "nas:1,mp=/nas,backup=1"}
+        return self._configure(guest, **settings)
+
+    def enable_agent(self):
+        return self._configure(self._guest("qemu"), agent=1)
+
+    def start_neighbor_first(self):
+        subject = self._guest()
+        others = [one for one in self.story.state.guests.values() if one is not subject and one.runs_on]
+        return self._configure(self.pick(others), startup="order=1")
+
+    def disable_ha(self):
+        return "PUT", f"/cluster/ha/resources/{self._guest().sid}", {"state": "disabled"}
+
+    def enable_ha(self):
+        return "PUT", f"/cluster/ha/resources/{self._guest().sid}", {"state": "started"}
 
     def share_volume(self):
         """Another guest attaches a volume of this one."""

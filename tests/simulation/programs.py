@@ -87,6 +87,8 @@ def _answer(world, node, words):
         case ["pct", "exec", vmid, *_]:
             if not guests.running(vmid):
                 raise errors.CliError(words, 255, "", f"container '{vmid}' not running!")
+            if words[-1] == "false":
+                raise errors.CliError(words, 1, "", "")
             return ""
         case ["ip", *_]:
             return "[]"

@@ -21,7 +21,15 @@ _AFTER_RETURN = "migrate:back&drain|upgrade&edit:rebuild_guest|edit:remove_guest
 _HALFWAY = "apply:halfway plan|- apply"
 _ACCESS = "draft:add_user draft:add_rule edit:add_acl|edit:add_token"
 # These edits are applied without a plan
-_PREPARATIONS = ("add_subject", "add_sibling", "add_neighbor", "add_empty_pool", "add_distant_ha", "prefer_here")
+_PREPARATIONS = (
+    "add_subject",
+    "add_sibling",
+    "add_neighbor",
+    "add_local_neighbor",
+    "add_empty_pool",
+    "add_distant_ha",
+    "prefer_here",
+)
 
 # Before the arrow: what the subject is. If the inventory has no such guest, it gets one.
 SITUATIONS = (
@@ -92,6 +100,17 @@ SITUATIONS = (
     "vm -> shut_down+pause&shut_down+lock&shut_down:unconfirmed shut_down:failing|shut_down",
     "-> drain:interrupt shut_down end_maintenance node_dies:other shut_down:unaware node_returns",
     "local -> edit:add_neighbor drain:interrupt!guest_is_started end_maintenance shut_down!guest_is_started",
+    "-> shut_down+busy_node&shut_down+controller&shut_down+no_ssh shut_down!guest_is_started_late",
+    "local -> edit:add_neighbor change_by_hand:start_neighbor_first shut_down!guest_ignores_shutdown start_up"
+    " shut_down start_up!starts_fail start_up",
+    # drains that fail
+    "shared vm -> drain:default+no_memory&drain:default+unused_disk"
+    "&mistake:drain_with_unknown_policy&mistake:remove_online_node&mistake:remove_own_node",
+    "local -> edit:add_neighbor drain:keep drain:interrupt!guest_ignores_shutdown end_maintenance",
+    "local -> edit:add_local_neighbor drain:interrupt!guest_ignores_shutdown!starts_fail end_maintenance",
+    "ha container shared -> drain:interrupt!starts_fail change_by_hand:disable_ha change_by_hand:enable_ha"
+    " end_maintenance",
+    "local -> edit:add_distant_ha drain:interrupt end_maintenance!maintenance_is_begun end_maintenance",
     # guests of another tool
     "-> draft:exclude_tag edit:tag_guest",
     "template -> draft:exclude_tag change_by_hand:exclude edit:clone_excluded",
@@ -99,6 +118,15 @@ SITUATIONS = (
     " edit:remove_empty_pool",
     # copies
     "-> night leave_volume:spare drill&restore:beside&restore:beside",
+    "-> night restore:confirmed+foreign_backup&restore:confirmed+namesake_backup&restore:confirmed+damaged_backup"
+    "&restore:confirmed+no_backups&restore:confirmed+no_storage restore:confirmed!starts_fail restore:unconfirmed",
+    "-> edit:add_neighbor night mistake:restore_twice&mistake:restore_unknown_backup&mistake:restore_unknown_name"
+    "&mistake:restore_without_backup&mistake:restore_over_another&mistake:restore_to_unknown_storage"
+    "&mistake:restore_to_backup_storage",
+    "-> night remove_by_hand create_by_hand:other_kind restore:confirmed&restore:unconfirmed remove_by_hand restore",
+    "vm -> change_by_hand:enable_agent switch_by_hand switch_by_hand night"
+    " drill:true+no_memory&drill+foreign_backup&drill+no_backups",
+    "container -> night drill:false&drill!starts_fail&drill+no_storage&drill+damaged_backup",
     # tasks that end halfway
     "attached -> night restore:halfway restore:confirmed|drill",
     "-> night drill:halfway|restore:halfway drill",
@@ -119,9 +147,14 @@ SITUATIONS = (
     "-> night node_dies:subject recover:unconfirmed&restore:confirmed&edit:rebuild_guest remove_node:selective",
     "shared -> remove_node:online&shut_down:unconfirmed node_dies:subject recover:overtaken",
     "-> node_dies:subject node_dies:other recover remove_node:all|node_returns",
-    "local -> night node_dies:subject recover:crowded recover:whole? node_returns recover:whole?",
+    "local -> night node_dies:subject recover:whole!storage_is_filled recover:whole? node_returns recover:whole?",
     "local -> night node_dies:subject recover:parked apply draft:add_ha apply recover:whole node_returns recover:whole",
     "shared -> night node_dies:subject recover:excluding? remove_node:selective? recover:choosing? node_returns",
+    "local -> night node_dies:subject mistake:exclude_unknown_guest&mistake:remove_other_than_lost"
+    "&mistake:remove_node_with_guests&mistake:restore_to_offline_node&mistake:restore_stranded_guest"
+    " recover:whole!starts_fail recover:whole node_returns",
+    "local -> change_by_hand:add_shared_volume night node_dies:subject recover:whole!shared_volume_vanishes"
+    " recover:choosing node_returns",
     # while the record of a recovery is open
     f"replicated -> hour {_LOSE_AND_RETURN} edit:resume_replication hour recover:whole",
     f"local -> night {_LOSE_AND_RETURN} edit:replicate_back hour recover:whole",
@@ -129,6 +162,9 @@ SITUATIONS = (
     " draft:drop_pin",
     f"replicated ha -> hour {_LOSE_AND_RETURN} edit:stop_guest change_by_hand:rebalance_on_start edit:start_guest"
     " change_by_hand:stop_rebalancing hour recover:whole",
+    f"replicated ha -> night {_LOSE_AND_RETURN} change_by_hand:rebalance_on_start restore:confirmed"
+    " change_by_hand:stop_rebalancing restore:confirmed!rebalancing_is_enabled change_by_hand:stop_rebalancing recover:whole",
+    f"replicated -> hour {_LOSE_AND_RETURN} storage_goes_away:returned recover:whole hour recover:whole",
     # the removal of a node
     "shared -> change_by_hand:bind_job node_dies:subject remove_node? node_returns change_by_hand:drop_bound_job",
     "ha shared -> edit:pin_here node_dies:subject remove_node? node_returns draft:drop_pin",

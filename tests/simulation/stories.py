@@ -10,7 +10,19 @@ import shutil
 from dataclasses import dataclass
 from functools import cached_property
 
-from . import advice, driver, faults, invariants, meddling, obstacles, others, situations  # noqa: F401 -- others declares events
+from . import (  # noqa: F401 -- some only declare events and obstacles
+    advice,
+    backup_obstacles,
+    driver,
+    faults,
+    invariants,
+    meddling,
+    mistakes,
+    node_obstacles,
+    obstacles,
+    others,
+    situations,
+)
 from .actions import Validation
 from .events import EVENTS
 from .inventory import Checkout, list_items
@@ -316,6 +328,8 @@ class Story:
             return "edit"
         last, world = self.events[-1]["do"], self.world
         if not world.online or any("-shutdown.json" in name for name in self.state.files):
+            if self._agenda and self._agenda[0].startswith("start_up"):
+                return self._agenda.pop(0)
             return self.random.choices(["start_up", "node_returns", "apply", "recover"], [8, 2, 1, 1])[0]
         has_ended = last in ("plan", "apply", "approve") and "approve" not in self._agenda[:1]
         is_invalid = EVENTS[last].who == "operator" and "Errors in the inventory" in self.last_run.outcome.readable
@@ -376,14 +390,14 @@ class Story:
             self._agenda.pop(0)
 
     def _draw_line(self, step):
-        step, _mark, meddler = step.partition("!")
+        step, *meddlers = step.split("!")
         step, _plus, obstacle = step.partition("+")
         name, _colon, variant = step.removesuffix("?").partition(":")
         self.require(name in self.layout.get("events", EVENTS))
         line = {"do": name, **EVENTS[name].draw(self, *filter(None, [variant]))}
         if step.endswith("?"):
             line["previewed"] = True
-        if meddler:
+        for meddler in meddlers:
             line["faults"] = [*line.get("faults", ()), meddling.draw(self, meddler)]
         # a fault would often hide what a situation is about
         if obstacle:

@@ -11,6 +11,7 @@ from dataclasses import replace
 from pvestandin import configs, copies, devices, guests, migration, paths, pvefiles, snapshots
 from pvestandin.errors import Failure
 from pvestandin.storage import files, placeholders, records, volumes
+from pvestandin.storage.activation import Lost
 
 # These have a place in their midst at which they ask for a fault
 RESTORES = ("qmrestore", "vzrestore", "vzdump")
@@ -124,6 +125,18 @@ def _let_volumes_be_busy(wiring):
     volumes.free = free_unless_busy
 
 
+def _let_starts_fail(wiring):
+    start = configs.start
+
+    @functools.wraps(start)
+    def start_if_possible(of, node, vmid):
+        if not wiring.world.can_start_guests:
+            raise Lost("could not activate its volumes")
+        start(of, node, vmid)
+
+    configs.start = start_if_possible
+
+
 def _download(url, target, **_options):
     target.write_bytes(gzip.compress(placeholders.CONTENT, mtime=0) if url.endswith(".gz") else placeholders.CONTENT)
 
@@ -132,4 +145,5 @@ def connect(wiring):
     _watch_power(wiring)
     _let_rollbacks_lose_data(wiring)
     _let_volumes_be_busy(wiring)
+    _let_starts_fail(wiring)
     files._wget = _download

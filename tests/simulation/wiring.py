@@ -21,6 +21,7 @@ import jinja2
 from pvestandin import cluster, dispatch, nodestat, paths, peers, proxy, pvefiles, registry, tasklist, tasks
 from pvestandin import faults as standin_faults
 from pvestandin import programs as standin_programs
+from pvestandin.api import node_storage
 from pvestandin.errors import Failure
 from pvestandin.storage import probe, space
 
@@ -86,6 +87,10 @@ class Wiring:
         body = json.loads(json.dumps(answer.body()))
         if answer.status >= 400:
             raise errors.ApiError(answer.status, method, path, str(body.get("message", "")).strip(), body.get("errors"))
+        # as the storage of a backup server lists it (list_volumes in PVE/Storage/PBSPlugin.pm)
+        for row in body["data"] if world.damaged_backups and path.endswith("/backup/content") else ():
+            if row["volid"] in world.damaged_backups:
+                row["verification"] = {"state": "failed"}
         return load("module_utils.api.session").data_of(body)
 
     def renew(self):
@@ -105,6 +110,7 @@ class Wiring:
         """A task has ended when its ID is known. Backups and restores fail in their midst, others at once, unless killed."""
         task = tasks.Task(context.node, 1, next(self._task_numbers), int(time.time()), kind, ident, context.user)
         fails = kind not in halfway.RESTORES and self.faults.take("task fails")
+        fails |= kind in ("qmshutdown", "vzshutdown") and ident in self.world.deaf_guests
         job = {"upid": task.upid, "module": work.__module__, "function": work.__qualname__, "arguments": arguments}
         task.log.parent.mkdir(parents=True, exist_ok=True)
         with task.log.open("w") as log, contextlib.redirect_stdout(log):
@@ -140,7 +146,7 @@ class Wiring:
             return probe.Status()
         total = world.capacity(node, storage)
         used = sum(one.used for one in world.data.list_volumes("_shared" if storage in SHARED else node, storage))
-        if (node, storage) in world.filler or (None, storage) in world.filler:
+        if (node, storage) in world.filler or (None, storage) in world.filler or storage in world.filled_for_run:
             used = total
         return probe.Status(total, max(total - used, 0), min(used, total), True)
 
@@ -186,6 +192,8 @@ def _wire_standin():
     registry.load()
     proxy.forward, tasks.start, standin_faults.pause = WIRING.forward, WIRING.run_task, WIRING.interrupt_task
     probe.activate, probe.status = WIRING.activate, WIRING.measure
+    # the stand-in calls every pool in a directory active
+    node_storage._information = probe.information
     space.fits = lambda storage, _size: WIRING.measure(storage).avail > 0
     standin_programs.run = functools.partial(programs.run_for_standin, WIRING, run=standin_programs.run)
     cluster.run = cluster._log = lambda *_words: ""
@@ -199,7 +207,8 @@ def _wire_standin():
 
     def describe_machine():
         node = WIRING.world.nodes.get(paths.node_name())
-        return {**machine, "uptime": int(time.time() - node.since) + 1 if node else 1}
+        full = {} if WIRING.world.has_free_memory else {"used": memory["total"], "free": 0, "available": 0}
+        return {**machine, "memory": memory | full, "uptime": int(time.time() - node.since) + 1 if node else 1}
 
     nodestat.machine = describe_machine
 
@@ -252,6 +261,7 @@ def _wire_collection():
     client.Client.installed = True
     load("module_utils.core.wait").of_thread = _NoBaton()
     load("module_utils.ceph.connection").installed = lambda *_root: False
+    load("plugin_utils.phases.power")._own_macs = lambda: WIRING.world.controller_macs
     # no code is sent anywhere
     load("plugin_utils.shipping.subjects").code = lambda *_arguments: {}
     load("plugin_utils.common.turns")._age = lambda: 0.0

@@ -63,12 +63,13 @@ class Node:
     has_booted: bool = False
     has_update: bool = False
     needs_reboot: bool = False
+    has_ssh: bool = True
     quorum_lost: int | None = None
     stopped_services: set = field(default_factory=set)
 
     @property
     def answers(self):
-        return self.state in ("on", "cut", "new")
+        return self.has_ssh and self.state in ("on", "cut", "new")
 
 
 @dataclass
@@ -78,6 +79,7 @@ class Incidents:
     C(interrupted): guests that ran and were stopped. C(started): the settings with which each guest was last started.
     C(rejected): Proxmox's errors for writes and tasks. C(lost_quorum): a reboot has left the other nodes without it.
     C(expelled): nodes that were online when a run removed them from the cluster.
+    C(powered_off): guests that ran when a run turned their node off.
     """
 
     interrupted: set = field(default_factory=set)
@@ -85,6 +87,7 @@ class Incidents:
     rejected: list = field(default_factory=list)
     lost_quorum: bool = False
     expelled: set = field(default_factory=set)
+    powered_off: set = field(default_factory=set)
 
 
 class World:
@@ -97,6 +100,10 @@ class World:
         self.data, self.has_qdevice, self.incidents = Data(self), layout["qdevice"], Incidents()
         # the VMID and the lock of each killed task that no record of the collection covers
         self.stale_locks = set()
+        # what obstacles and meddlings do to one run
+        self.damaged_backups, self.deaf_guests, self.controller_macs = set(), set(), []
+        self.filled_for_run = set()
+        self.has_free_memory = self.can_start_guests = True
         # whether the stand-in is at work, and not the collection
         self.is_busy = False
         CLOCK.set(START)
@@ -304,6 +311,7 @@ class World:
 
     def shut_down(self, name):
         with self.on(name):
+            self.incidents.powered_off |= {marker.name for marker in paths.at(guests.RUNNING).glob("*")}
             ha.stop_lrm(name)
         self.kill(name)
 

@@ -4,13 +4,14 @@ An invariant gets the story and a run, and yields a text for each violation. Tha
 colon. An exception cites the manual.
 """
 
-from . import access, data, declarations, guests, lifecycle, plans, power, previews, recoveries, refusals, runs
+from . import access, data, declarations, goals, guests, lifecycle, plans, power, previews, recoveries, refusals, runs
 from .table import INVARIANTS
 
 __all__ = [
     "access",
     "data",
     "declarations",
+    "goals",
     "guests",
     "judge_run",
     "lifecycle",

@@ -34,17 +34,15 @@ def parked_guests_are_left_alone(story, run):
 
 
 @invariant
-def restores_begin_with_room(story, run):
+def restores_begin_with_room(_story, run):
     """docs/placement.md: a backup has to fit, also if the storage has filled up since the recovery has made its plan."""
-    faults = story.events[-1].get("faults", ())
-    # with an open record, the second write may already be that of the restore
-    is_first = "priv/baremetal-proxmox-losses.json" not in run.before.files
-    if not (run.lost_nodes and is_first) or run.is_selective or run.has_new_nodes or len(faults) != 1:
+    if run.outcome.struck != ["storage_is_filled"] or run.is_selective:
         return
-    if faults[0].items() >= {"kind": "storage full", "counts": "writes", "at": 2, "lasts": "the run"}.items():
-        for error in run.incidents.rejected:
-            if error.startswith(("qmrestore", "vzrestore")) and re.search("No space left|'tar .* failed", error):
-                yield f"begins a restore on a full storage: {error}"
+    for error in run.incidents.rejected:
+        if error.startswith(("qmrestore", "vzrestore")) and re.search(
+            "No space left|'tar .* failed|vma extract", error
+        ):
+            yield f"begins a restore on a full storage: {error}"
 
 
 def _can_be_recovered(story, run, guest):
@@ -82,3 +80,28 @@ def removals_leave_no_reference(story, run):
         is_placement = word in ("rule", "ha_group") and run.before.managed == run.after.managed
         if word == "backup" or (is_placement and not name.startswith("auto-pin-")):
             yield f"deletes a {word} with its node: {name}"
+
+
+@invariant
+def missing_volumes_hold_a_guest(_story, run):
+    """docs/recovery.md: if "A shared volume is missing", the guest "stays down until you list it"."""
+    for vmid, old in run.before.guests.items() if run.lost_nodes else ():
+        new = run.after.guests.get(vmid)
+        is_missing = any(
+            volid.startswith("nas:") and not run.before.slots[vmid, slot] for slot, volid in old.volumes.items()
+        )
+        is_free = vmid in run.before.managed or vmid in run.extra.get("pve_recover_guests", ())
+        if is_missing and not is_free and old.node in run.lost_nodes and new and new.node != old.node:
+            yield f"recovers a guest that lacks a shared volume: {vmid}"
+
+
+@invariant
+def starts_are_not_rebalanced(story, run):
+    """docs/recovery.md: until the second run, "a start with ha-rebalance-on-start" is refused for these guests."""
+    returned = set(story.list_recovered()).intersection(story.world.online)
+    if "ha-rebalance-on-start=1" not in run.after.files.get("datacenter.cfg", "") or run.lost_nodes:
+        return
+    for vmid in sorted(run.after.managed & run.incidents.started.keys()):
+        jobs = [run.before.objects["replication", name] for name in run.before.list_jobs(vmid)]
+        if any(job["target"] in returned and int(job.get("disable", 0)) for job in jobs):
+            yield f"starts a guest that HA may move to its old volumes: {vmid}"

@@ -22,6 +22,8 @@ def _name_operation(run, guest):
         return "migration"
     if int(guest.vmid) in run.extra.get("rollback", {}).get("guests", ()):
         return "rollback"
+    if guest.vmid in run.extra.get("pve_drill_guests", ()):
+        return "drill"
     return "restore" if guest.vmid in run.restored else None
 
 
@@ -29,6 +31,8 @@ def _list_causes(story, run):
     despite = story.events[-1].get("despite")
     if despite and _name_operation(run, run.before.guests[despite["vmid"]]) in OBSTACLES[despite["obstacle"]].stops:
         yield describe(despite)
+    if story.events[-1]["do"] == "mistake" and run.has_steady_nodes:
+        yield story.events[-1]["name"]
     # docs/shutdown.md: "In the following cases, the playbook stops before it changes anything"
     is_resumed = any(name.endswith("-shutdown.json") for name in run.before.files)
     if run.playbook == "shutdown" and run.has_steady_nodes and not is_resumed:
@@ -42,8 +46,11 @@ def _list_causes(story, run):
 def obstacles_stop_the_run(story, run):
     # a restore first clears away what an earlier one has left
     acts = [act for act in _list_acts(run) if not run.before.temporary]
-    for cause in _list_causes(story, run) if acts else ():
-        yield f"goes ahead although it has to refuse: {cause}: {acts}"
+    for cause in _list_causes(story, run):
+        if acts:
+            yield f"goes ahead although it has to refuse: {cause}: {acts}"
+        elif run.outcome.code == 0 and run.is_calm and not run.check:
+            yield f"succeeds although it has to refuse: {cause}"
 
 
 @invariant
