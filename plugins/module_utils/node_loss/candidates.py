@@ -188,6 +188,15 @@ class Candidates:
                 candidate.doubts.append(text[0].upper() + text[1:])
             else:
                 candidate.drawbacks.append(obstacle)
+        if not candidate.needs_backup:
+            candidate.drawbacks += self._check_cloud_init_storage(candidate.node)
+
+    def _check_cloud_init_storage(self, node: str) -> Iterator[Obstacle]:
+        """The drive needs no copy, because each start writes it anew. But it stays on its storage."""
+        for slot, disk in self._config.disks.items():
+            is_judged = disk.storage in {*self.needs.storages, *self._outage.reviving_storages}
+            if disk.is_cloud_init and not is_judged and not self._view.has_storage(node, disk.storage):
+                yield Obstacle(f"{node} lacks the storage {disk.storage} of its cloud-init drive {slot}")
 
     def _list_restore_obstacles(self, node: str, backup: Backup) -> list[str]:
         saved = self._catalog.saved(backup)

@@ -184,6 +184,23 @@ def test_old_cloud_init_drive_makes_way_for_a_migration(site, is_managed):
     assert not site.recover()["changed"]
 
 
+@pytest.mark.parametrize("having", ["pve1", "pve2"])
+def test_guest_goes_to_a_node_with_the_storage_of_its_cloud_init_drive(site, having):
+    site.add_vm(101, "web", "nas", ide2="tank:cloudinit")
+    site.call("PUT", "/storage/tank", nodes=f"{having},pve3")
+    site.kill("pve3")
+    site.recover()
+    assert (site.node_of(101), site.runs(101)) == (having, True)
+
+
+def test_guest_is_not_started_without_the_storage_of_its_cloud_init_drive(site):
+    site.add_vm(101, "web", "nas", ide2="tank:cloudinit")
+    site.call("PUT", "/storage/tank", nodes="pve3")
+    site.kill("pve3")
+    assert "lacks the storage tank of its cloud-init drive ide2" in site.recover()["guests"][0]["text"]
+    assert not [write for write in site.writes if "status/start" in str(write)]
+
+
 def test_failover_back_to_the_old_volume_keeps_the_data_written_since(site):
     site.add_vm(101, "web", "tank")
     site.replicate("101-0", "pve2")
