@@ -31,7 +31,7 @@ def test_coverage_tells_what_has_run_from_what_has_not(tmp_path):
     output = simulate("--seed=2", "--stories=1", "--length=4", "--coverage", f"--lines={tmp_path}/lines.json")
     missed = output.partition("Each write that never ran:")[2]
     assert "resources/guests/rollback.py" in missed
-    assert 'api.put(f"{path}/resize"' in missed
+    assert "self.api.delete(entry.path)" in missed
     assert "power.stop(" in missed
     assert "api.get(" not in missed
     ran, found = map(int, re.search(r"writes that ran: (\d+) of (\d+)", output).groups())
