@@ -1,4 +1,4 @@
-"""The generated lists of steps, health checks, playbooks and filters in the documentation."""
+"""The generated lists of steps, health checks and playbooks in the documentation."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import site_order
-from generated import PLUGINS, ROOT, load
+from generated import PLUGINS, ROOT
 
 Row = tuple[str, ...]
 _CONSUMERS = {"report": "the report", "verify": "`verify.yml`", "watch": "the health monitor"}
@@ -52,9 +52,3 @@ def _use(row: Any) -> str:
         consumers = " or ".join(_CONSUMERS[name] for name in without)
         parts += [f"Not checked by {consumers}", *dict.fromkeys(row.left_out.values())]
     return ". ".join(parts)
-
-
-def filters() -> Iterator[Row]:
-    for file in sorted(ROOT.glob("plugins/filter/[!_]*.py")):
-        documentation = load(re.findall(r'(?s)DOCUMENTATION = r?"""(.*?)"""', file.read_text())[0])
-        yield f"`{documentation['name']}`", f"{documentation['short_description']}."

@@ -54,10 +54,6 @@ def with_modules(page: str, modules: Iterable[str]) -> str:
     return _filled(page, "README.md", "modules", {"modules": table(("Area", "Modules"), rows)})
 
 
-def with_filters(page: str, path: str, filters: Iterable[Sequence[str]]) -> str:
-    return _filled(page, path, "filters", {"filters": table(("Filter", "Purpose"), filters)})
-
-
 def with_checks(page: str, path: str, checks: Iterable[Sequence[str]]) -> str:
     head = ("ID", "Problem", "Severity", "Advice", "Explained by", "When it is checked")
     return _filled(page, path, "checks", {"checks": table(head, checks)})

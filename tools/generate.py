@@ -11,7 +11,6 @@
     docs/variables.md, docs/variables/*.md       all variables of the inventory
     schemas/*.json                               the same for editors
     README.md, roles/*/README.md                 the tables of modules, variables and steps
-    docs/playbooks.md                            the table of filters
     docs/health.md                               the table of health
     plugins/plugin_utils/phases/order.py         the order of the steps, from playbooks/site.yml
     playbooks/restore_phases/*.yml               its phases for restore.yml
@@ -40,7 +39,7 @@ import site_order
 import step_tasks
 import variable_pages
 import variable_shapes
-from doc_tables import with_checks, with_filters, with_modules, with_variables
+from doc_tables import with_checks, with_modules, with_variables
 from generated import AUTHOR, HEADER, PLUGINS, ROOT, dump, load, module_file, of_spec, subclasses, version_added
 from plan_picture import picture
 
@@ -480,8 +479,6 @@ def readmes(generated: Mapping[str, str]) -> dict[str, str]:
         main = load(generated.get(spec) or (ROOT / spec).read_text())["argument_specs"]["main"]
         steps = list(doc_lists.steps(role))
         pages[page] = with_variables((ROOT / page).read_text(), page, main.get("options") or {}, steps)
-    page = "docs/playbooks.md"
-    pages[page] = with_filters((ROOT / page).read_text(), page, doc_lists.filters())
     page = "docs/health.md"
     pages[page] = with_checks((ROOT / page).read_text(), page, doc_lists.checks())
     return pages

@@ -15,6 +15,8 @@ removed_features:
   - node_info - ``half`` and ``half_joined`` of ``node.cluster`` are gone. Use ``unfinished``, which says the same.
   - validate_inventory - a finding no longer has ``variable``, ``expected``, ``found`` and ``advice``. Use ``path``, ``problem``
     and ``hint``, which fit every finding.
+  - Filters - all but ``backup_stagger`` are gone. No playbook called them, and two judged health differently from ``verify.yml``.
+    Run the playbooks, put your own checks in ``pve_verify_checks``, and replace ``switch`` with Ansible's ``bool``.
 breaking_changes:
   - A template that refers to a variable without a default fails with "is undefined", instead of getting an empty list or a value
     that the hosts do not have. This concerns ``pve_ceph_release``, also in ``pve_ceph_repository_url``, ``pve_base_guests``, the

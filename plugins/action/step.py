@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleFilterError
+from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 from ansible.executor import module_common
 
 from ..module_utils.core import wording
@@ -55,7 +55,7 @@ class ActionModule(RecordsSteps):
     def _run_step(self, run: Run, given: Data, variables: dict[str, Any]) -> dict[str, Any]:
         try:
             task = tasks.task(run, given["name"])
-        except (ProxmoxError, AnsibleFilterError) as error:
+        except ProxmoxError as error:
             return {"failed": True, "changed": False, "msg": str(error)}
         hosts = set(variables.get("groups", {}).get("all", ()))
         if task.problems:

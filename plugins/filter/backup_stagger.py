@@ -51,15 +51,19 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from ansible.errors import AnsibleFilterError
+
+from ..module_utils.core.errors import InputError
 from ..plugin_utils.backups import stagger
-from ..plugin_utils.common.filters import filter_errors
 
 
 def backup_stagger(
     jobs: Sequence[Mapping[str, Any]], start: str = "22:00", end: str = "06:00", step: int = 5
 ) -> list[dict[str, Any]]:
-    with filter_errors():
+    try:
         return stagger.spread(jobs, stagger.Window(start, end, step))
+    except InputError as error:
+        raise AnsibleFilterError(str(error)) from None
 
 
 class FilterModule:

@@ -12,26 +12,13 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common import awx
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_power_steps import Hostvars
 from site_playbook import ROOT, Play
-
-PLAYBOOK = """
-- hosts: pve1
-  gather_facts: false
-  vars:
-    good: [{storage: pbs, host: pbs1, datastore: a, encryption_key_file: "{{ playbook_dir }}/right.key"}]
-    bad: [{storage: pbs, host: pbs1, datastore: a, encryption_key_file: "{{ playbook_dir }}/wrong.key"}]
-    known: {pbs: {encryption_key: 'e5:99'}}
-    new: "{{ good | baremetal.proxmox.backup_definitions(hostvars, 'a@pbs', [], {}, []) }}"
-  tasks:
-    - assert:
-        that:
-          - (new[0].encryption_key | from_json).fingerprint == 'e5:99'
-          - (good | baremetal.proxmox.backup_plan('pve1', hostvars, 'a@pbs', known=known)).findings == []
-    - debug:
-        msg: "{{ (bad | baremetal.proxmox.backup_plan('pve1', hostvars, 'a@pbs')).findings }}"
-"""
 
 
 def test_surveys_do_not_override_the_inventory() -> None:
@@ -76,17 +63,27 @@ def test_job_that_checks_no_host_keys_is_refused(play: Play, tmp_path: Path, pla
     assert (run.code != 0, "files/known_hosts" in run.output, run.connected) == (is_refused, is_refused, False)
 
 
-def test_a_key_file_may_be_in_a_vault(play: Play, tmp_path: Path) -> None:
+@pytest.mark.parametrize("password", ["right", "wrong"])
+def test_a_key_file_may_be_in_a_vault(tmp_path: Path, password: str) -> None:
     key = json.dumps({"kdf": None, "data": "canary", "fingerprint": "e5:99"})
-    for password in ("right", "wrong"):
-        (tmp_path / f"{password}.key").write_bytes(VaultLib().encrypt(key, VaultSecret(password.encode())))
-    for name, text in {"password": "right", "hosts": "pve1\npbs1\n", "play.yml": PLAYBOOK}.items():
-        (tmp_path / name).write_text(text)
-    playbook = os.path.relpath(tmp_path / "play.yml", ROOT / "playbooks")
-    run = play(tmp_path / "hosts", "-vvvv", f"--vault-password-file={tmp_path}/password", playbook=playbook)
-    assert run.code == 0, run.output
-    assert "wrong.key cannot be decrypted. Provide its vault password" in " ".join(run.output.split())
-    assert "canary" not in run.output
+    (tmp_path / "site.key").write_bytes(VaultLib().encrypt(key, VaultSecret(b"right")))
+    loader = DataLoader()
+    loader.set_vault_secrets([("default", VaultSecret(password.encode()))])
+    storage = {"storage": "pbs", "host": "pbs1", "datastore": "a", "encryption_key_file": str(tmp_path / "site.key")}
+    hosts = Hostvars(
+        pve1={"pve_backup_storages": [storage], "pve_backup_user": "a@pbs"}, pbs1={"pbs_server_address": "192.0.2.31"}
+    )
+    run = Run(
+        {"inventory_hostname": "pve1", "hostvars": hosts, "groups": {"all": list(hosts)}, **hosts["pve1"]}, loader
+    )
+    problems = " ".join(map(str, backup.inventory(run.own)))
+    assert "canary" not in problems
+    if password == "right":
+        (call,) = backup.storages(run.own)
+        assert (problems, call.arguments["config"][0]["encryption_key"]) == ("", key)
+    else:
+        assert "site.key cannot be decrypted. Provide its vault password" in problems
+        assert not list(backup.storages(run.own))
 
 
 def test_a_recovery_without_a_backup_server_fails(play: Play, tmp_path: Path) -> None:

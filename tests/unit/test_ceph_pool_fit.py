@@ -5,8 +5,8 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import SEEN, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.test_ceph_plan import NETWORK, none
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ceph_plan import NETWORK, none
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ceph_steps import HOSTS, Hosts
 from validate_in_process import judge
 

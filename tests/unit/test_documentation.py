@@ -201,7 +201,7 @@ def test_getting_started(tmp_path: Path) -> None:
 
 
 def test_every_playbook_is_a_command_a_phase_or_internal() -> None:
-    page = (ROOT / "docs/playbooks.md").read_text().partition("## Filters")[0]
+    page = (ROOT / "docs/playbooks.md").read_text()
     assert set(re.findall(r"(?m)^\| \[?`(\w+)", page)) == {file.stem for file in ROOT.glob("playbooks/*.yml")}
 
 

@@ -12,13 +12,10 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible.errors import AnsibleFilterError
-from ansible_collections.baremetal.proxmox.plugins.filter.network_pings import network_pings
-from ansible_collections.baremetal.proxmox.plugins.filter.switch import switch
 from site_playbook import ROOT, Play
 from validate_in_process import judge
 
-OFF, ON, NEITHER = ("false", "no", "False", "0", "off", "n"), ("true", "yes", "True", "1", "y"), ("", "flase", "2")
+OFF = ("false", "no", "False", "0", "off", "n")
 CONDITIONS = ("when", "that", "until", "changed_when", "failed_when")
 # Boolean options of modules, which convert their value themselves
 MODULE_OPTIONS = ("allow_lockout", "allow_wipe", "apply_pending", "overwrite", "quorum", "template", "validate_certs")
@@ -44,9 +41,8 @@ def expressions(value, key: str = "") -> Iterator[str]:
 
 def raw_uses(content, names: list[str]) -> list[str]:
     name = rf"\b({'|'.join(names)})\b"
-    converted = rf"{name}{DEFAULT} \| baremetal\.proxmox\.switch\('\1'\)"
     passed = rf"'(?:{'|'.join(MODULE_OPTIONS)})': {name}{DEFAULT}[,}}]"
-    rests = (re.sub(rf"{converted}|{passed}|^'\w+':", "", one) for one in expressions(content))
+    rests = (re.sub(rf"{passed}|^'\w+':", "", one) for one in expressions(content))
     return [found for rest in rests for found in re.findall(name, rest)]
 
 
@@ -61,20 +57,12 @@ def test_no_expression_uses_a_raw_boolean_variable() -> None:
     assert "pve_allow_reinstall" in names
     files = (*ROOT.glob("roles/*/*/*.yml"), *ROOT.glob("playbooks/*.yml"))
     found = [f"{path.relative_to(ROOT)}: {name}" for path in files for name in raw_uses(load(path), names)]
-    assert found == [], "Write NAME | baremetal.proxmox.switch('NAME')"
+    assert found == [], "Read it in a step or a decision, which gets the typed value"
 
 
 @pytest.mark.parametrize("task", [{"when": ["a"]}, {"when": "a | bool"}, {"quorum": "{{ not a }}"}, {"__b": "{{ a }}"}])
 def test_raw_uses_are_detected(task: dict) -> None:
     assert raw_uses([task], ["a"]) == ["a"]
-
-
-def test_the_filter_reads_what_modules_read() -> None:
-    assert {switch(one, "a") for one in (*OFF, False, 0, None)} == {False}
-    assert {switch(one, "a") for one in (*ON, True, 1)} == {True}
-    for one in (*NEITHER, [], {}):
-        with pytest.raises(AnsibleFilterError, match="a: expected true or false"):
-            switch(one, "a")
 
 
 def test_a_phase_reads_text_from_an_ini_inventory(play: Play, tmp_path: Path) -> None:
@@ -89,8 +77,3 @@ def test_a_phase_reads_text_from_an_ini_inventory(play: Play, tmp_path: Path) ->
 def test_a_lockout_is_found_however_the_firewall_is_enabled(value, enabled: bool) -> None:
     verdict = judge(ROOT / "tests/inventories/good/bonds.yml", {"pve_firewall_options": {"enable": value}})
     assert any("lock yourself out" in one for one in verdict.errors) is enabled
-
-
-def test_gateway_pings_can_be_turned_off_with_text() -> None:
-    wanted = {"pve1": [{"name": "eno1", "addresses": ["192.0.2.11/24"], "gateway": "192.0.2.1"}]}
-    assert [len(network_pings(wanted, "pve1", {}, gateways=text)) for text in ("no", "yes")] == [0, 1]

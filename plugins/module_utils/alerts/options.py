@@ -13,6 +13,7 @@ from typing import Any
 from ..core import units
 from ..core.findings import Finding, Invalid, expected
 from ..health.capacity import FULL_PERCENT
+from ..health.check import BACKUP_AGE
 from ..health.known import mistakes
 
 WATCH_CONFIG = "/etc/baremetal-proxmox-watch.json"
@@ -44,7 +45,7 @@ WATCH: dict[str, Any] = {
     "backup_server": {"type": "bool"},
     "interval": {"type": "int", "default": 60},
     "full_percent": {"type": "int", "default": FULL_PERCENT},
-    "backup_max_age": {"type": "str", "default": "8d"},
+    "backup_max_age": {"type": "str", "default": BACKUP_AGE},
     "heartbeat": {"type": "str", "no_log": True},
     "known": {"type": "dict", "default": {}},
     "services": {"type": "list", "elements": "str"},

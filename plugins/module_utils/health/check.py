@@ -13,6 +13,8 @@ from typing import Any, TypeVar
 
 from .capacity import FULL_PERCENT
 
+BACKUP_AGE = "8d"
+
 Reading = TypeVar("Reading")
 # The result of a module, or a part of it
 Data = Mapping[str, Any]
@@ -57,7 +59,7 @@ class Policy:
 
     known: Mapping[str, str] = field(default_factory=dict)
     full_percent: int = FULL_PERCENT
-    backup_age: str = ""
+    backup_age: str = BACKUP_AGE
     intact_backup_age: str = ""
     drill_age: str = ""
     is_deploying: bool = False

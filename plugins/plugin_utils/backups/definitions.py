@@ -32,11 +32,11 @@ def storage_definitions(wanted: Sequence[Storage], observed: Observed, secrets: 
 
 
 def new_secrets(results: Sequence[Mapping[str, Any]]) -> Secrets:
-    """C(results): of a loop over the servers, of M(pbs_token) or of M(resources) with it."""
+    """C(results): of a loop over the servers, of M(resources) with M(pbs_token)."""
     return {
         (str(one["item"]), token): secret
         for one in results
-        for token, secret in ((one["modules"]["pbs_token"] if "modules" in one else one).get("secrets") or {}).items()
+        for token, secret in (one.get("modules", {}).get("pbs_token", {}).get("secrets") or {}).items()
     }
 
 

@@ -6,21 +6,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ..common import aliases
 from .key_files import Decrypt
-from .storages import STORAGES, Server, Storage, storages
+from .storages import Server, Storage, storages
 
 
 def read_storages(
-    config: Iterable[object], hostvars: Mapping[str, Any], user: str, cluster: str = "", decrypt: Decrypt | None = None
+    config: Sequence[Mapping[str, Any]],
+    hostvars: Mapping[str, Any],
+    user: str,
+    cluster: str = "",
+    decrypt: Decrypt | None = None,
 ) -> list[Storage]:
-    """The filters pass variables as the user wrote them."""
-    rows = aliases.of_variable(STORAGES, [one for one in config if isinstance(one, Mapping)])
-    names = {str(one["host"]) for one in rows if one.get("host")}
-    # hostvars has an undefined value, and no KeyError, for a host that there is not
-    servers = {name: Server.read(name, hostvars[name] if name in hostvars else None) for name in names}
-    return [replace(one, decrypt=decrypt) for one in storages(rows, servers, user, cluster)]
+    """C(hostvars): the values of those backup servers that the inventory has."""
+    servers = {name: Server.read(name, values) for name, values in hostvars.items()}
+    return [replace(one, decrypt=decrypt) for one in storages(config, servers, user, cluster)]

@@ -20,7 +20,7 @@ from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding
 from ...module_utils.core.kinds import PRUNE
 from ...module_utils.resources.relations.pruning import reaches
-from ..common import aliases, awx
+from ..common import awx
 from ..common.findings import Place, missing_reference
 from ..common.switches import read_switch
 from . import key_files
@@ -51,10 +51,7 @@ class Server:
     acls: Sequence[Mapping[str, Any]] = ()
 
     @classmethod
-    def read(cls, name: str, variables: Mapping[str, Any] | None) -> Server:
-        """C(variables): of the host, None if it does not exist."""
-        if variables is None:
-            return cls(name, known=False)
+    def read(cls, name: str, variables: Mapping[str, Any]) -> Server:
         lists = ("namespaces", "users", "tokens", "acls")
         return cls(
             name,
@@ -236,8 +233,8 @@ def storages(config: Any, servers: Mapping[str, Server], user: str, cluster: str
 
 
 def items_of(variables: Mapping[str, Any], name: str) -> list[Mapping[str, Any]] | None:
-    """The filters pass variables that C(Values) has not read."""
-    return _list(aliases.of_variable(name, variables.get(name)))
+    """Return the valid items of a list, or None if it is not set."""
+    return _list(variables.get(name))
 
 
 def _list(value: Any) -> list[Mapping[str, Any]] | None:

@@ -125,7 +125,7 @@ def _done(told: Mapping[str, Any]) -> list[str]:
 def _reasons(task: Any, told: Mapping[str, Any]) -> list[str]:
     """All that helps: the message, and the output of a command or of a crashed module."""
     message = told.get("msg") or told.get("censored") or "no message"
-    # Ansible puts where it was in front of what our filters say
+    # Ansible puts where it was in front of what our filter says
     found = _lines(_FILTER.sub("", message) if isinstance(message, str) else message)
     if task.action in DEBUG and (variable := str(task.args.get("var"))) in told:
         found += _debugged(task, {variable: told[variable]})

@@ -10,9 +10,9 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
 from ansible.utils.display import Display
 
+from ...module_utils.core.errors import InputError
 from . import firewalls
 from .all_entries import Described, describe
 from .entry import Entry
@@ -61,13 +61,13 @@ class Stages:
 
 
 def stages(wanted: Wanted, created: Collection[int] | None, ready: Collection[int] | None = None) -> Stages:
-    """Raises C(AnsibleFilterError) with all errors in the entries.
+    """Raises C(InputError) with all errors in the entries.
 
     C(created): the VMIDs of the new guests. C(ready): those of the templates that have their packages. None stands for all.
     """
     found = describe(wanted.guests, wanted.site)
     if errors := [one for one in found.findings if not one.warning]:
-        raise AnsibleFilterError("; ".join(map(str, errors)))
+        raise InputError("; ".join(map(str, errors)))
     if wanted.state == "deleted":
         found.systems.clear()
     found.use_file_backups(wanted.file_backups)

@@ -29,7 +29,7 @@ _NAMING = ("fqdn", "address")
 
 
 def _questions(host: Host) -> Data:
-    # read by host_upgrade_due
+    # read by upgrade_due
     servers = ("ceph-base", "corosync-qnetd", "libpve-storage-perl", "proxmox-backup-server")
     packages = [*host.values.get("pve_host_packages", ()), *_tools(host), *_MICROCODE.values(), *servers]
     services = [*_SERVICES, "pvescheduler", "corosync", *_HA, networking.UNIT]

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from ...module_utils.health.check import Consumer, Data, Policy, typed
 from ...module_utils.health.problem import sentences
-from ...module_utils.health.rows.disks import Disk
 from ...module_utils.health.rows.machine import Certificate
 from ...module_utils.health.rows.outlook import Memory, Support
 from ...module_utils.health.table import Examination
@@ -24,9 +23,6 @@ def advice(report: Data, usage: Data, policy: Policy) -> list[str]:
     for node in nodes:
         for name, days in node["certificates"].items():
             examination.judge(Certificate(name, days), node["name"])
-        for disk in node["disks"]:
-            # the filter may have been given no problems
-            examination.judge(Disk(disk["name"], disk["failing"]), node["name"], only_warn=True)
     for reading in ages.readings(usage):
         examination.judge(reading)
     for server in report["backup_servers"]:

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from ...core import units
-from ..check import DAY, NEEDS_INVENTORY, SELDOM, Consumer, Context, Data, Fault, Faults, Rows, Severity, typed
+from ..check import NEEDS_INVENTORY, SELDOM, Consumer, Context, Data, Fault, Faults, Rows, Severity, typed
 
 ROWS = Rows()
 
@@ -154,26 +154,22 @@ def pinned(reading: PinnedStorage, _context: Context) -> Faults:
 @ROWS.add(
     "backup/{vmid}",
     Guests,
-    title="A guest in a backup job has no backup within `pve_alerts_backup_max_age` ({limit} days in the `report` filter)",
+    title="A guest in a backup job has no backup within `pve_alerts_backup_max_age`",
     advice="Check the log of the job",
     severity=Severity.WARNING,
-    limit=7,
     rounds=SELDOM,
     # its backups may be on the disk of its node
     explained_by=["node/{node}"],
 )
 def late(reading: Guests, context: Context) -> Faults:
     age = context.policy.backup_age
-    seconds = units.read_age(age) if age else context.check.limit * DAY
+    seconds = units.read_age(age)
     for guest in reading.scheduled:
         if guest.template or guest.backup_time >= context.now - seconds:
             continue
         # a guest without any backup may be new, so its time counts from when that is first seen
         patience = 0 if guest.backup_time else seconds
-        if age:
-            yield Fault(f"No backup within {age} of", guest.names, item=str(guest), patience=patience)
-        else:
-            yield Fault(f"No backup in the last {context.check.limit} days of", guest.names, item=guest.name)
+        yield Fault(f"No backup within {age} of", guest.names, item=str(guest), patience=patience)
 
 
 @ROWS.add(

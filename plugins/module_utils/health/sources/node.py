@@ -75,9 +75,7 @@ def replication(probe: Probe) -> Readings:
 
 
 def _nics_in(answer: NodeInfo) -> Iterator[MissingNic]:
-    sentences = answer.get("missing_nics", [])
-    # the filter verify_findings also accepts answers from before 0.5.0, which have no names
-    for name, sentence in zip(answer.get("missing_nic_names") or sentences, sentences, strict=False):
+    for name, sentence in zip(answer.get("missing_nic_names", ()), answer.get("missing_nics", ()), strict=True):
         yield MissingNic(name, sentence, machine.bonds_in(answer))
 
 

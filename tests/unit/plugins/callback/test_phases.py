@@ -78,11 +78,11 @@ def test_in_a_pipe(command: list[str]) -> None:
 
 @pytest.mark.slow
 def test_an_error_of_a_filter(command: list[str]) -> None:
-    guests = "{{ [{'name': 'dns'}] | baremetal.proxmox.guest_items }}"
-    tasks = [{"name": "Read", "ansible.builtin.debug": {"msg": guests}}]
+    jobs = "{{ [] | baremetal.proxmox.backup_stagger(start='late') }}"
+    tasks = [{"name": "Read", "ansible.builtin.debug": {"msg": jobs}}]
     Path(command[-1]).write_text(yaml.safe_dump([{**PLAYS[0], "hosts": "pve1", "tasks": tasks}]))
     done = subprocess.run(command, env=environment(), capture_output=True, text=True, check=False)
-    assert "  failed  pve1: Read\n    pve_guests[dns].kind: expected" in done.stdout
+    assert "  failed  pve1: Read\n    backup_stagger: start: expected" in done.stdout
 
 
 @pytest.mark.slow

@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Entries of pve_guests through the filter and the modules, on a node with guests that somebody else created."""
+"""Entries of pve_guests through their conversion and the modules, on a node with guests that somebody else created."""
 
-from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.keys import KINDS
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import FILES
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of
 
 IMAGE = "local:import/debian-13.qcow2"
 NETWORKS = {
@@ -66,7 +66,7 @@ class Node(StandIn):
 
     def attempt(self, *entries, defaults=None, **arguments):
         kind = entries[0]["kind"]
-        items = guest_items(entries, NETWORKS, defaults=defaults, numbers="vlan_octet")
+        items = stages_of(entries, networks=NETWORKS, defaults=defaults or {}, numbers="vlan_octet").first
         return self.module(KINDS[kind], config=items[kind], **arguments)
 
     def apply(self, *entries, **arguments):

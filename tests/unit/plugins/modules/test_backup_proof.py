@@ -13,7 +13,6 @@ from types import SimpleNamespace
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.filter.backup_plan import backup_plan
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import backup_proof
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import master_key
@@ -32,6 +31,7 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.pbs_pair i
     TOKEN,
     fixture_pair,
 )
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_backup_plan import findings_of, plan
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ed25519, rsa
 
@@ -102,7 +102,7 @@ def test_role_refuses_unusable_master_key(tmp_path, text, problem):
     if text:
         (tmp_path / "master.pem").write_text(text)
     item = {"storage": "pbs", "host": "pbs1", "datastore": "store1", "master_pubkey_file": str(tmp_path / "master.pem")}
-    found = backup_plan([item], "pve1", {"pve1": {}, "pbs1": {}}, "site@pbs", known={})["findings"]
+    found = findings_of(plan(item, known={}))
     assert [
         one for one in found if one.startswith("pve1: pve_backup_storages[pbs].master_pubkey_file") and problem in one
     ]

@@ -10,7 +10,6 @@ import os
 import time
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.ceph_findings import ceph_findings
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import mgr_modules
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Maintenance, Record
@@ -18,13 +17,15 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mgr_module import CephMgrModule
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mon import CephMon
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_health
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter import cephs
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.layout import Daemons
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import World, quorum
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_ceph_health_and_modules as managers
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_ceph_mgr_mds as daemons
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_ceph_osd_removal as osds
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_ceph_rgw as gateways
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils import cephs
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ceph_findings import failures
 
 HOSTS = ("pve1", "pve2", "pve3")
 HELD = "held by alice"
@@ -94,4 +95,4 @@ def test_insecure_keys_are_reported_and_stop_nothing(monkeypatch, name):
     assert not result["failed"]
     assert f"{name}. No key was rotated: see pve-cephx-rotate-service-keys" in result["warnings"][0]
     ceph = cephs.healthy(health={"checks": [cephs.check(name), cephs.check("AUTH_BAD_CAPS")]})
-    assert ceph_findings({"pve1": ceph}, {}, []) == ["Ceph: AUTH_BAD_CAPS: about AUTH_BAD_CAPS"]
+    assert failures({"pve1": ceph}, Daemons()) == ["Ceph: AUTH_BAD_CAPS: about AUTH_BAD_CAPS"]

@@ -10,11 +10,11 @@ import hashlib
 import lzma
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.images import GuestImage
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.site import Site
 from ansible_collections.baremetal.proxmox.tests.fileserver import FileServer
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster, Killed
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of
 
 RAW, QCOW2 = b"boot sector".ljust(1024, b"\0"), b"QFI\xfb and a system"
 FILES = {
@@ -116,7 +116,7 @@ def test_img_is_a_disk_image_only_for_a_vm_that_is_made_from_it():
         {"name": "a", "kind": "vm", "vmid": 350, "image": "jammy", "iso": "floppy"},
         {"name": "b", "kind": "vm", "vmid": 351, "image": "home-16.qcow2.xz"},
     ]
-    vms = guest_items(entries, images=images)["vm"]
+    vms = stages_of(entries, images=images).first["vm"]
     assert [one["disks"]["scsi0"]["import_from"] for one in vms] == [
         "local:import/jammy-cloud.img.qcow2",
         "local:import/home-16.qcow2",

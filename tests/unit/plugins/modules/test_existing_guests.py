@@ -5,11 +5,11 @@
 """An entry of pve_guests changes only what it says."""
 
 import pytest
-from ansible.errors import AnsibleFilterError
-from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import ISO, TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import APP, ERP, IMAGE, WEB, Node
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of
 
 
 @pytest.fixture
@@ -119,10 +119,10 @@ def test_absent_removes_only_the_named_guest(node):
     assert "it is protected" in node.refusal(ERP | gone, allow_remove=["200 erp"])
     assert "belongs to the VM web" in node.refusal(WEB | gone | {"name": "old"}, allow_remove=["201 web"])
     assert node.apply(ERP, WEB | gone, allow_remove=["200 erp", "201 web"]) == [("201", {"purge": "1"})]
-    with pytest.raises(AnsibleFilterError, match=r"pve_guests\[web\].state: expected present or absent"):
-        guest_items([WEB | {"state": "absnt"}])
-    with pytest.raises(AnsibleFilterError, match="state: absent is only valid for a single guest"):
-        guest_items([WEB], defaults=gone)
+    with pytest.raises(InputError, match=r"pve_guests\[web\].state: expected present or absent"):
+        stages_of([WEB | {"state": "absnt"}])
+    with pytest.raises(InputError, match="state: absent is only valid for a single guest"):
+        stages_of([WEB], defaults=gone)
 
 
 def test_new_address_creates_no_second_guest(node):
@@ -136,16 +136,16 @@ def test_new_address_creates_no_second_guest(node):
 def test_false_as_text_stops_nothing(node):
     node.of(ERP, "status/start", "POST")
     assert node.apply(ERP | {"template": "false", "packages": ["vim"]}) == []
-    assert guest_items([ERP | {"packages": ["vim"]}], defaults={"template": "no"})["late"]["vm"] == []
+    assert stages_of([ERP | {"packages": ["vim"]}], defaults={"template": "no"}).late["vm"] == []
 
 
 @pytest.mark.parametrize("value", ["flase", "", 2, ["false"]])
 def test_mistyped_boolean_is_an_error(value):
     for key in ("template", "running", "restart", "rename", "protection", "full", "onboot"):
-        with pytest.raises(AnsibleFilterError, match=rf"pve_guests\[erp\].{key}: expected true or false"):
-            guest_items([ERP | {key: value}])
-        with pytest.raises(AnsibleFilterError, match=rf"pve_guest_defaults.{key}: expected true or false"):
-            guest_items([ERP], defaults={key: value})
+        with pytest.raises(InputError, match=rf"pve_guests\[erp\].{key}: expected true or false"):
+            stages_of([ERP | {key: value}])
+        with pytest.raises(InputError, match=rf"pve_guest_defaults.{key}: expected true or false"):
+            stages_of([ERP], defaults={key: value})
 
 
 def test_mistyped_options_are_errors(node):

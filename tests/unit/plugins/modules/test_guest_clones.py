@@ -5,12 +5,12 @@
 """Clones on another node than their source, and nodes that lack a storage."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.images import GuestImage
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster, Killed
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import migrate
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of
 
 STORAGES = "".join(
     f"{kind}: {name}\n\tcontent images,rootdir{more}\n\n"
@@ -110,7 +110,7 @@ def test_container_is_cloned_to_another_node(cluster):
 def test_template_and_its_clones_in_one_run(cluster):
     base = {"name": "base", "kind": "vm", "vmid": 800, "template": True}
     clones = [{"name": f"w{n}", "kind": "vm", "vmid": 310 + n, "clone": "base", "node": f"pve{n}"} for n in (1, 2, 3)]
-    cluster.apply(VirtualMachine, *guest_items([base, *clones], defaults={"storage": "local"})["vm"])
+    cluster.apply(VirtualMachine, *stages_of([base, *clones], defaults={"storage": "local"}).first["vm"])
     assert [cluster.node_of(310 + number) for number in (1, 2, 3)] == ["pve1", "pve2", "pve3"]
 
 

@@ -5,7 +5,6 @@
 """New guests get the built-in defaults, also if their creation is interrupted."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors, wording
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import TaskError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.run import GuestModule
@@ -16,6 +15,7 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_g
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import ERP, IMAGE, WEB, Node
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_settings import Estate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_vm import FOREIGN, from_esxi
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of
 
 NEW = {"name": "new", "kind": "vm", "vmid": 400, "storage": "tank"}
 
@@ -126,8 +126,8 @@ def test_listed_devices_add_to_the_implied_ones(node):
 
 def test_only_new_vms_get_the_default_time_zone(node):
     created = node.attempt(NEW, ERP | {"cores": 2})["created"]
-    found = guest_items([NEW, ERP, WEB | {"timezone": "UTC"}], defaults={"packages": ["vim"]}, created=created)
-    assert [one["timezone"] for one in found["hosts"]] == ["host", None, "UTC"]
+    found = stages_of([NEW, ERP, WEB | {"timezone": "UTC"}], defaults={"packages": ["vim"]}, created=created)
+    assert [one["timezone"] for one in found.hosts] == ["host", None, "UTC"]
 
 
 def test_imported_disk_grows_before_the_conversion(node):

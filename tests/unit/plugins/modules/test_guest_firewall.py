@@ -7,13 +7,13 @@
 import json
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.guest import GuestFirewall
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.objects import Alias
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.firewall_site import Site
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import APP, ERP, NETWORKS, WEB
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_planned_changes import planned
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of
 
 SSH = {"type": "in", "action": "ACCEPT", "macro": "SSH"}
 EXISTING = """\
@@ -42,7 +42,7 @@ def apply(site, item, state="merged"):
 
 
 def entries(*guests, **arguments):
-    found = guest_items(guests, NETWORKS, **arguments)
+    found = stages_of(guests, networks=NETWORKS, **arguments).first
     return {name: {"config": found[name]} for name in ("vm", "container", "guest_firewall") if found.get(name)}
 
 
@@ -143,7 +143,7 @@ def test_only_listed_guests_are_read(site, monkeypatch):
     site.module(GuestFirewall, config=[{"vmid": 300, "enable": False}], check=True)
     parts = [f"/nodes/pve1/lxc/300/firewall/{part}" for part in ("options", "aliases", "ipset", "rules")]
     assert [path for path in asked if "/firewall" in path or "/resources" in path] == ["/cluster/resources", *parts]
-    assert "guest_firewall" not in guest_items([ERP, APP])
+    assert "guest_firewall" not in stages_of([ERP, APP]).first
 
 
 def test_alias_of_the_cluster_is_kept_for_a_guest_that_has_none_of_that_name(site):
@@ -254,7 +254,7 @@ def test_firewall_waits_for_its_guest_and_goes_with_it():
     clone = {"name": "copy", "kind": "container", "vmid": 301, "clone": "app"}
     guests = [golden, clone, {**ERP, "state": "absent"}, {**WEB, "firewall": None}]
     arguments = {"defaults": {"firewall": {"enable": True}}, "firewalls": [{"vmid": 200}]}
-    found = guest_items(guests, **arguments)
-    assert [[one["vmid"] for one in part["guest_firewall"]] for part in (found, found["late"])] == [[300], [301]]
-    assert "guest_firewall" not in guest_items(guests, ready=[], **arguments)["late"]
-    assert "guest_firewall" not in guest_items(guests, state="deleted", **arguments)
+    found = stages_of(guests, **arguments)
+    assert [[one["vmid"] for one in part["guest_firewall"]] for part in (found.first, found.late)] == [[300], [301]]
+    assert "guest_firewall" not in stages_of(guests, ready=[], **arguments).late
+    assert "guest_firewall" not in stages_of(guests, state="deleted", **arguments).first

@@ -11,7 +11,6 @@ import shutil
 import time
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recorder, store
@@ -22,6 +21,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild import steps
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster, Killed
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of
 
 STORAGES = """\
 dir: local
@@ -78,7 +78,7 @@ class Site(Cluster):
 
     def attempt(self, *entries, allow=("310 shop", "800 base"), **arguments):
         kind = entries[0]["kind"]
-        items = guest_items(entries, defaults={"storage": "tank", "node": "pve2"})[kind]
+        items = stages_of(entries, defaults={"storage": "tank", "node": "pve2"}).first[kind]
         return self.module(MODULES[kind], config=items, allow_rebuild=list(allow), **arguments)
 
     def converge(self, *entries, **arguments):
@@ -494,7 +494,7 @@ def test_clone_is_sized_as_a_new_one(site, slot, keys, defaults, size):
     )
     site.converge(WAYS["clone"] | {"node": "pve1"})
     site.age()
-    items = guest_items([asked(WAYS["clone"], **keys)], defaults=defaults)["vm"]
+    items = stages_of([asked(WAYS["clone"], **keys)], defaults=defaults).first["vm"]
     result = site.module(VirtualMachine, config=items, allow_rebuild=["310 shop"])
     assert result.get("rebuilt") == [310], result["msg"]
     assert f"size={size}" in site.config(310)[slot]

@@ -5,10 +5,10 @@
 """A new VM has snapshots, a hashed password, and hardware for which its system has drivers."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster, Killed
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_vm import ERP, from_esxi
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of
 from pvestandin import passwords
 from pvestandin.storage import imports
 
@@ -84,7 +84,9 @@ def test_import_gets_format_cpu_and_controller(node, monkeypatch, ostype, contro
     ],
 )
 def test_slot_of_the_cloud_init_drive(options, slot):
-    (item,) = guest_items([{"name": "shop", "kind": "vm", "vmid": 330, "image": "files:import/a.raw", **options}])["vm"]
+    (item,) = stages_of([{"name": "shop", "kind": "vm", "vmid": 330, "image": "files:import/a.raw", **options}]).first[
+        "vm"
+    ]
     assert [key for key, disk in item["disks"].items() if disk.get("media") == "cloudinit"] == [slot]
 
 

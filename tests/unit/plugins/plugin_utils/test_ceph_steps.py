@@ -8,8 +8,8 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import SEEN, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.test_ceph_plan import NETWORK, none
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ceph_plan import NETWORK, none
 
 HOSTS = ["pve1", "pve2", "pve3"]
 

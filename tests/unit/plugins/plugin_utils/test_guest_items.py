@@ -9,10 +9,10 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible.errors import AnsibleFilterError
-from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.all_entries import describe
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.site import Site
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of
 
 NETWORKS = {
     "ops": {"cidr": "192.168.30.0/24", "gateway": "192.168.30.1", "vlan": 30},
@@ -30,11 +30,12 @@ KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ2x admin"
 
 def items(*guests: dict[str, Any], **site: Any) -> dict[str, Any]:
     site = {"networks": NETWORKS, "images": IMAGES, "numbers": "vlan_octet", **site}
-    return guest_items(guests, **site)
+    found = stages_of(guests, **site)
+    return {**found.first, "late": found.late, "hosts": found.hosts}
 
 
 def refused(*guests: Any, **site: Any) -> str:
-    with pytest.raises(AnsibleFilterError) as caught:
+    with pytest.raises(InputError) as caught:
         items(*guests, **site)
     return str(caught.value)
 

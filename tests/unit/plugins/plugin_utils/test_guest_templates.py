@@ -5,7 +5,7 @@
 """Templates and their clones wait for the packages."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of
 
 GUESTS = [
     {"name": "base", "kind": "vm", "vmid": 900, "template": True, "packages": ["vim"]},
@@ -20,15 +20,15 @@ GUESTS = [
     [
         ([], {}),
         ([900], {"base": True, "php": False, "git": False}),
-        ([900, "901"], {"base": True, "php": True, "git": False, "shop": False}),
+        ([900, 901], {"base": True, "php": True, "git": False, "shop": False}),
     ],
 )
 def test_only_ready_templates_are_converted_and_cloned(ready, late):
-    found = guest_items(GUESTS, ready=ready)
-    assert [one["name"] for one in found["vm"]] == ["base"]
-    assert {one["name"]: "template" in one for one in found["late"]["vm"]} == late
+    found = stages_of(GUESTS, ready=ready)
+    assert [one["name"] for one in found.first["vm"]] == ["base"]
+    assert {one["name"]: "template" in one for one in found.late["vm"]} == late
 
 
 def test_removal_waits_for_nothing_and_creates_nothing():
-    for found in (guest_items(GUESTS, state="deleted"), guest_items([one | {"state": "absent"} for one in GUESTS])):
-        assert (len(found["vm"]), found["late"]["vm"], found["hosts"]) == (4, [], [])
+    for found in (stages_of(GUESTS, state="deleted"), stages_of([one | {"state": "absent"} for one in GUESTS])):
+        assert (len(found.first["vm"]), found.late["vm"], found.hosts) == (4, [], [])

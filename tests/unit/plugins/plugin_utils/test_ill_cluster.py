@@ -14,7 +14,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context i
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import postponement
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
 
 NODES, OFF = ["pve1", "pve2", "pve3"], {"unreachable": True, "msg": "No route to host"}
 NETBOX = {"url": "https://netbox.example.org", "token": "x"}

@@ -10,7 +10,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context i
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.summary import summary_lines
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
 
 NODES, OFF, READ = ["pve1", "pve2", "pve3"], {"unreachable": True}, "__pve_members_read"
 TOKEN = {"tokenid": "robot@pve!ci", "secret_file": "/root/ci.token"}

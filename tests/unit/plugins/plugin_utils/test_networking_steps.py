@@ -11,7 +11,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.debian im
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import catalog
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
 
 STEPS = catalog.load_all().steps
 FOUND = {"packages": [], "unfinished": False, "reboot_required": ["a new kernel"]}

@@ -6,7 +6,7 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_networking_steps import step
 
 OLD, NEW, SIX = "192.0.2.1", "192.0.2.21", "2001:db8::1"

@@ -9,13 +9,15 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.plan_page import plan_page
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Event, Origin
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.readable import describe_line
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.task_output import STEP, TaskOutput
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import complete
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import history
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.change_summary import plan_summary
 
 
 @pytest.mark.parametrize(
@@ -38,11 +40,11 @@ def test_line_has_the_users_terms(stored, shown):
     assert describe_line(stored) == shown
 
 
-@pytest.mark.parametrize("values", [False, True])
-def test_plan_shows_them_and_stores_the_module(values):
+@pytest.mark.parametrize("show", [plan_summary, page])
+def test_plan_shows_them_and_stores_the_module(show):
     change = Change("update", "ceph_pool vms", old={"size": 2}, new={"size": 3}, options=("size",))
     line = {"step": "ceph", "host": "pve1", "kind": "change", **change.as_dict()}
-    assert "Ceph pool vms" in plan_page([line], values)[-1]
+    assert "Ceph pool vms" in show([complete(line)])[-1]
     assert (line["subject"], line["change"]) == ("ceph_pool vms", "update ceph_pool vms: size")
 
 

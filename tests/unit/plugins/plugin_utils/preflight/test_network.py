@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.baremetal.proxmox.plugins.filter.preflight_targets import preflight_targets
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.preflight import network
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.preflight.probes import Member, probes_from
 
 from . import racks
 
@@ -86,7 +86,8 @@ def test_the_filter() -> None:
         "pve2.example.org": {"m": {"facts": racks.facts(2)}, "ansible_host": "10.99.0.12"},
         "pve3": {"m": {"unreachable": True}, "pve_host_name": "three"},
     }
-    found = preflight_targets(hostvars, "pve1", list(hostvars), "m", racks.NETWORKS)
-    assert found["names"] == ["pve1", "pve2"]
-    assert found["addresses"] == ["10.97.0.12", "10.99.0.12"]
-    assert {target["about"]["host"] for target in found["targets"]} == {"pve2.example.org"}
+    members = {name: Member.read(name, variables, "m") for name, variables in hostvars.items()}
+    found = probes_from("pve1", members, racks.NETWORKS)
+    assert found.names == ["pve1", "pve2"]
+    assert found.addresses == ["10.97.0.12", "10.99.0.12"]
+    assert {target["about"]["host"] for target in found.targets} == {"pve2.example.org"}

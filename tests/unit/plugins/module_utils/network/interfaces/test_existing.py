@@ -9,9 +9,9 @@ from __future__ import annotations
 import random
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.network_pings import network_pings
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.interfaces import adoptable
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces.checks import check_interfaces
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_network_pings import pings_of
 
 from .test_plan import NICS, plan
 
@@ -60,8 +60,8 @@ def test_mesh_ports_share_an_address_and_ping_only_their_own_peer():
         ]
 
     assert plan("", ports(1, 2, 3)).findings == []
-    pings = network_pings({"a": ports(1, 2, 3), "b": ports(2, 3, 1), "c": ports(3, 1, 2)}, "a", {})
-    assert [(one["interface"], one["address"]) for one in pings] == [("eno1", "10.5.0.2"), ("eno2", "10.5.0.3")]
+    pings = pings_of({"a": ports(1, 2, 3), "b": ports(2, 3, 1), "c": ports(3, 1, 2)}, "a", {})
+    assert [(one.interface, one.address) for one in pings] == [("eno1", "10.5.0.2"), ("eno2", "10.5.0.3")]
 
 
 def test_what_is_left_out_has_a_reason_and_no_secret():

@@ -7,9 +7,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.ceph_plan import ceph_plan
-from ansible_collections.baremetal.proxmox.plugins.filter.ceph_release import ceph_release
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.test_ceph_plan import NETWORK, ceph, none
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.layout import Daemons, Source
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.release import choose
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ceph_plan import ceph, none, plan, texts
 
 
 def node(debian, version=None, proxmox=None, **more):
@@ -43,7 +43,8 @@ REEF = node("bookworm", "18.2.7")
     ],
 )
 def test_the_choice(nodes, given, name, certain):
-    assert ceph_release(dict(enumerate(nodes)), **given) == {"name": name, "certain": certain}
+    choice = choose(dict(enumerate(nodes)), given.get("release"), given.get("url"))
+    assert (choice.name, choice.certain) == (name, certain)
 
 
 @pytest.mark.parametrize(
@@ -58,7 +59,7 @@ def test_the_choice(nodes, given, name, certain):
 def test_the_plan_refuses_to_change_a_release(other, given, text):
     nodes = {"a": REEF, "b": other}
     known = {host: one["ceph"] for host, one in nodes.items()}
-    (finding,) = ceph_plan(nodes, known, ["a"], network=NETWORK, early=True, **given)["findings"]
+    (finding,) = texts(plan(known, nodes, Daemons(["a"]), early=True, source=Source(**given)).findings)
     assert text in finding
 
 
@@ -72,11 +73,11 @@ def test_the_plan_refuses_to_change_a_release(other, given, text):
 def test_an_unknown_release_gets_no_other_repository(other, given, text):
     nodes = {"a": node("trixie", "22.2.1"), "b": other}
     known = {host: one["ceph"] for host, one in nodes.items()}
-    (finding,) = ceph_plan(nodes, known, ["a"], network=NETWORK, early=True, **given)["findings"]
+    (finding,) = texts(plan(known, nodes, Daemons(["a"]), early=True, source=Source(**given)).findings)
     assert text in finding
 
 
 def test_a_joining_node_does_not_guess_the_release():
     new = node("trixie", initialized=True, installed=False)
-    plan = ceph_plan({"a": new, "b": {}}, {"a": new["ceph"]}, ["a"], network=NETWORK, early=True)
-    assert plan["findings"] == ["pve_ceph_release: required, because no node with Ceph answers"]
+    found = plan({"a": new["ceph"]}, {"a": new, "b": {}}, Daemons(["a"]), early=True)
+    assert texts(found.findings) == ["pve_ceph_release: required, because no node with Ceph answers"]

@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.host_findings import host_findings
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import installed, node
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.host.findings import Candidate, host_problems
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import installed, node
 
 URL = "http://download.proxmox.com/debian/pve"
 CASES = {
@@ -100,29 +100,35 @@ CASES = {
 }
 
 
+def problems(machine, name, address, cluster_name, url):
+    wanted = Candidate("h", "pve_host", name, address, cluster_name, url)
+    found = host_problems(machine, wanted, ["bookworm", "trixie"], installed=machine["proxmox"]["installed"])
+    return list(map(str, found))
+
+
 @pytest.mark.parametrize("machine, name, address, findings", CASES.values(), ids=CASES.keys())
 def test_findings(machine, name, address, findings):
-    assert host_findings(machine, "h", name, address, "prod", URL, ["bookworm", "trixie"]) == findings
+    assert problems(machine, name, address, "prod", URL) == findings
 
 
 ENTERPRISE = "https://enterprise.proxmox.com/debian/pve"
 
 
 def test_enterprise_needs_a_subscription_that_a_bare_machine_cannot_have():
-    assert host_findings(node(), "h", "pve1", "10.99.0.11", "", ENTERPRISE, ["trixie"]) == [
+    assert problems(node(), "pve1", "10.99.0.11", "", ENTERPRISE) == [
         "h: pve_host_repository: 'enterprise' requires a subscription, which can only be set after the installation."
         " Use 'no-subscription' until then"
     ]
-    assert host_findings(installed(1), "h", "pve1", "10.99.0.11", "", ENTERPRISE, ["trixie"]) == []
+    assert problems(installed(1), "pve1", "10.99.0.11", "", ENTERPRISE) == []
 
 
 def test_without_a_cluster_in_the_inventory_any_cluster_will_do():
-    assert host_findings(installed(1, cluster__name="lab"), "h", "pve1", "10.99.0.11", "", URL, ["trixie"]) == []
+    assert problems(installed(1, cluster__name="lab"), "pve1", "10.99.0.11", "", URL) == []
 
 
 @pytest.mark.parametrize(("wanted", "found", "refused"), [("", None, 0), ("prod", "prod", 0), ("prod", None, 1)])
 def test_outdated_address_in_etc_hosts_only_stops_a_join(wanted, found, refused):
     moved = installed(1, cluster__name=found)
     moved["addresses"] = ["10.98.0.11"]
-    assert len(host_findings(moved, "h", "pve1", "10.99.0.11", wanted, URL, ["trixie"])) == refused
-    assert len(host_findings(moved, "h", "pve1", "10.99.0.12", wanted, URL, ["trixie"])) == 1
+    assert len(problems(moved, "pve1", "10.99.0.11", wanted, URL)) == refused
+    assert len(problems(moved, "pve1", "10.99.0.12", wanted, URL)) == 1

@@ -5,9 +5,17 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.verify_findings import verify_findings
-from ansible_collections.baremetal.proxmox.plugins.filter.verify_summary import verify_summary
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import BARE, installed, member, node
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Consumer
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.findings import examine_cluster
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.summary import summary_lines
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import BARE, installed, member, node
+
+
+def failures(nodes, cluster_name, ha_guests=(), results=None):
+    examination = Examination(Consumer.VERIFY)
+    examine_cluster(examination, nodes, cluster_name, ha_guests, results or {}, names={})
+    return [str(one) for one in examination.problems if one.fails]
 
 
 def rack(**changes):
@@ -31,7 +39,7 @@ CASES = {
         ["pve1: no quorum (corosync is not running)"],
     ),
     "a renamed NIC": (
-        rack(missing_nics=["no NIC `eno9`, which vmbr0 needs"]),
+        rack(missing_nics=["no NIC `eno9`, which vmbr0 needs"], missing_nic_names=["eno9"]),
         ["pve1: no NIC `eno9`, which vmbr0 needs"],
     ),
     "read-only": (rack(cluster__writable=False), ["pve1: /etc/pve is read-only"]),
@@ -180,7 +188,7 @@ CASES = {
 
 @pytest.mark.parametrize("nodes, findings", CASES.values(), ids=CASES.keys())
 def test_findings(nodes, findings):
-    assert verify_findings(nodes, "prod") == findings
+    assert failures(nodes, "prod") == findings
 
 
 GUESTS = [{"sid": f"vm:{110 + n}", "node": "pve1", "state": state} for n, state in enumerate(["started", "error"])]
@@ -188,7 +196,7 @@ GUESTS = [{"sid": f"vm:{110 + n}", "node": "pve1", "state": state} for n, state 
 
 def test_ha_is_asked_of_the_first_node_that_answers():
     nodes = {"pve1": member(1, ha=[], api__answers=False), "pve2": member(2, ha=GUESTS), "pve3": member(3)}
-    assert verify_findings(nodes, "prod", ["vm:110", "vm:112"]) == [
+    assert failures(nodes, "prod", ["vm:110", "vm:112"]) == [
         "pve1: the API does not answer on port 8006",
         "pve2: vm:112 is not an HA resource",
         "pve2: HA resource vm:111 on pve1 is in state error",
@@ -196,7 +204,7 @@ def test_ha_is_asked_of_the_first_node_that_answers():
 
 
 def test_disarmed_ha_fails():
-    [problem] = verify_findings(rack(ha_disarmed=True), "prod")
+    [problem] = failures(rack(ha_disarmed=True), "prod")
     assert problem.startswith("pve1: HA is disarmed")
 
 
@@ -238,11 +246,11 @@ HA_CASES = {
 
 @pytest.mark.parametrize("nodes, findings", HA_CASES.values(), ids=HA_CASES.keys())
 def test_ha_managers(nodes, findings):
-    assert verify_findings(nodes, "prod") == findings
+    assert failures(nodes, "prod") == findings
 
 
 def test_ha_without_any_answer():
-    assert verify_findings({"pve1": None}, "prod", ["vm:110"]) == ["pve1: unreachable over SSH"]
+    assert failures({"pve1": None}, "prod", ["vm:110"]) == ["pve1: unreachable over SSH"]
 
 
 def test_why_a_node_could_not_be_read():
@@ -251,7 +259,7 @@ def test_why_a_node_could_not_be_read():
         "pve2": {"unreachable": True, "failed": True, "msg": "No route to host"},
         "pve3": {"failed": True, "msg": "Task failed: Timed out after 180 second(s).", "timedout": {"period": 180}},
     }
-    assert verify_findings(dict.fromkeys(results), "prod", results=results) == [
+    assert failures(dict.fromkeys(results), "prod", results=results) == [
         "pve1: /etc/pve/.members: no answer within 10 s",
         "pve2: unreachable over SSH",
         "pve3: no answer within 180 s. The SSH login or a file system hangs. If it is /etc/pve, restart pve-cluster",
@@ -259,13 +267,13 @@ def test_why_a_node_could_not_be_read():
 
 
 def test_a_node_without_a_cluster():
-    assert verify_findings({"pve1": installed(1)}, "") == []
+    assert failures({"pve1": installed(1)}, "") == []
 
 
 def test_summary():
     nodes = rack(ha=GUESTS[:1], api__certificates={"pve-ssl.pem": 14, "pveproxy-ssl.pem": 13})
     nodes["pve2"]["memory"] = {"total": 65536, "promised": 2560}
-    assert verify_summary(nodes) == [
+    assert summary_lines(nodes, {}) == [
         "Cluster  prod: quorate, 3 of 3 votes",
         "Node     pve1: Proxmox VE 9.2.11, https://10.99.0.11:8006",
         "Node     pve2: Proxmox VE 9.2.11, https://10.99.0.12:8006",
@@ -282,4 +290,4 @@ def test_summary():
 
 
 def test_summary_of_a_bare_rack():
-    assert verify_summary({"pve1": node(), "pve2": None}) == ["No Proxmox VE node yet."]
+    assert summary_lines({"pve1": node(), "pve2": None}, {}) == ["No Proxmox VE node yet."]

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.baremetal.proxmox.plugins.filter.plan_page import plan_page
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.change_summary import LEGEND
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.change_summary import LEGEND, plan_summary
 
 
 def change(host: str, what: str, *effects: str, step: str = "host", kind: str = "change") -> dict[str, Any]:
@@ -23,7 +22,7 @@ def test_one_line_for_each_change() -> None:
         change("pve1", "no monitor answers", step="ceph", kind="problem"),
         change("pve1", "the ceph.conf of away", step="ceph", kind="unknown"),
     ]
-    assert plan_page(changes) == [
+    assert plan_summary(changes) == [
         "  pve1, pve2  install chrony",
         "! pve2        reboot for iommu=pt  (interrupts)",
         "  pve1        create OSD on /dev/sdb  (moves data)",
@@ -31,5 +30,5 @@ def test_one_line_for_each_change() -> None:
         "  pve1        not compared: the ceph.conf of away",
         LEGEND,
     ]
-    assert plan_page(changes[:1]) == ["  pve1  install chrony"]
-    assert plan_page([]) == []
+    assert plan_summary(changes[:1]) == ["  pve1  install chrony"]
+    assert plan_summary([]) == []

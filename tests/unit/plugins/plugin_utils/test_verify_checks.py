@@ -10,13 +10,13 @@ from typing import Any
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.filter.report import report
-from ansible_collections.baremetal.proxmox.plugins.filter.verify_checks import verify_checks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.checks import findings
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.document import Readings
 
-from ..plugin_utils.test_power_steps import Hostvars
-from .test_report import guest, rack
+from .test_power_steps import Hostvars
+from .test_report import guest, rack, report
 
 
 @pytest.mark.parametrize(
@@ -35,12 +35,12 @@ from .test_report import guest, rack
     ],
 )
 def test_what_differs_is_a_finding(check: dict[str, Any], finding: str | None) -> None:
-    found = verify_checks(*rack(guest(110), guest(111, backup=None)), [{"name": "own", **check}])
+    found = map(str, findings([{"name": "own", **check}], Readings(*rack(guest(110), guest(111, backup=None))).data()))
     assert [one.partition(" ['string'")[0] for one in found] == ([f"own: {finding}"] if finding else [])
 
 
 def test_a_long_result_is_cut() -> None:
-    (found,) = verify_checks(*rack(), [{"name": "all", "query": "@"}])
+    (found,) = map(str, findings([{"name": "all", "query": "@"}], Readings(*rack()).data()))
     assert (len(found) < 300, found.endswith("…)")) == (True, True)
 
 

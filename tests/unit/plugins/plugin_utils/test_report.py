@@ -14,14 +14,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.report import report
-from ansible_collections.baremetal.proxmox.plugins.filter.verify_findings import verify_findings
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Policy
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import document
 
-from ..plugin_utils.preflight.racks import facts
 from .cephs import healthy
 from .nodes import member
+from .preflight.racks import facts
+from .test_verify import failures
 
 GIB = 1 << 30
 HOSTS = ("pve1", "pve2", "pve3")
@@ -56,7 +55,7 @@ def guest(vmid: int, **changes: Any) -> dict[str, Any]:
 
 
 def rack(*guests: dict[str, Any], down: str = "") -> tuple[dict[str, Any], dict[str, Any], dict[str, Any]]:
-    """The arguments of the filter: nodes, facts and usage."""
+    """Nodes, facts and usage."""
     ceph = {**healthy(), "release": "tentacle"}
     nodes = {host: {} if host == down else member(number, ceph=ceph) for number, host in enumerate(HOSTS, 1)}
     storage = {
@@ -75,6 +74,10 @@ def rack(*guests: dict[str, Any], down: str = "") -> tuple[dict[str, Any], dict[
         "errors": [],
     }
     return nodes, {host: facts(number) for number, host in enumerate(HOSTS, 1) if host != down}, usage
+
+
+def report(nodes, hardware, usage, format="html", findings=(), changes=(), previous=""):
+    return document.report_text(document.Readings(nodes, hardware, usage), format, findings, changes, previous)
 
 
 def data(*arguments: Any, **options: Any) -> dict[str, Any]:
@@ -109,16 +112,13 @@ def test_what_will_become_a_problem() -> None:
     nodes["pve3"]["memory"] = {"total": 64000, "promised": 130000}
     usage["storages"][0]["used"] = 800 * GIB
     usage["errors"] = ["nas on pve1: timeout"]
-    hardware["pve3"]["disks"][0]["smart"] = {"passed": False, "worn_percent": 99}
-    disk = data(nodes, hardware, usage)["nodes"][2]["disks"][0]["name"]
     assert data(nodes, hardware, usage)["advice"] == [
         "Proxmox VE 8: support ended on 2026-08-31. Plan the upgrade to the next release",
         "If a node fails, the others do not have enough memory for all guests. Add memory or a node",
         "pve2: certificate pve-ssl.pem expires in 12 days",
-        f"pve3: SMART predicts the failure of {disk}. Replace the disk",
         "Storage vms is 89% full",
         "No backup job includes guest100",
-        "No backup in the last 7 days of guest101",
+        "No backup within 8d of 101 guest101",
         "The latest backup is damaged of guest101",
         "Cannot list backups: nas on pve1: timeout",
     ]
@@ -154,7 +154,7 @@ def test_in_a_browser(width: int, tmp_path: Path) -> None:
     nodes, hardware, usage = rack(
         guest(100, name="a-guest-with-a-name-of-sixty-three-letters-which-is-the-most-that"), down="pve3"
     )
-    page = report(nodes, hardware, usage, findings=verify_findings(nodes, "prod"), previous=report(*rack()))
+    page = report(nodes, hardware, usage, findings=failures(nodes, "prod"), previous=report(*rack()))
     found = shown(page, width, tmp_path)
     assert (found["overflow"], found["requests"], found["cards"]) == (0, 0, 3)
 

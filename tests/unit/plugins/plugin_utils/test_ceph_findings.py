@@ -5,10 +5,13 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.ceph_findings import ceph_findings
-from ansible_collections.baremetal.proxmox.plugins.filter.verify_summary import verify_summary
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.cephs import check, healthy, osd
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Consumer
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.findings import examine_ceph
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.layout import Daemons
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.summary import summary_lines
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.cephs import check, healthy, osd
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
 
 HOSTS = ["a", "b", "c"]
 NAMES = {"a": "pve1", "b": "pve2", "c": "pve3"}
@@ -65,9 +68,15 @@ CASES = {
 }
 
 
+def failures(cephs, wanted, accept=()):
+    examination = Examination(Consumer.VERIFY)
+    examine_ceph(examination, cephs, NAMES, wanted, accept)
+    return [str(one) for one in examination.problems if one.fails]
+
+
 def findings(*cephs: dict) -> list[str]:
     known = dict(zip(HOSTS, cephs * 3 if len(cephs) == 1 else cephs, strict=True))
-    return ceph_findings(known, NAMES, HOSTS, HOSTS, HOSTS[:2], HOSTS[:1], accept=["A"])
+    return failures(known, Daemons(HOSTS, HOSTS, HOSTS[:2], HOSTS[:1]), accept=["A"])
 
 
 @pytest.mark.parametrize("changes, expected", CASES.values(), ids=CASES.keys())
@@ -87,7 +96,7 @@ def test_a_node_that_gets_no_answer_does_not_hide_what_others_know():
 def test_an_object_gateway_outside_of_the_cluster():
     def found(*hosts: str) -> list[str]:
         gateways = [{"name": host, "host": host} for host in hosts]
-        return ceph_findings({"a": healthy(rgw=gateways)}, NAMES, HOSTS, rgw=["a", "s3"])
+        return failures({"a": healthy(rgw=gateways)}, Daemons(HOSTS, rgw=["a", "s3"]))
 
     assert found("pve1", "gateway") == []
     assert found("pve1") == ["Ceph: pve_ceph_rgw: 0 of 1 object gateways run (s3)"]
@@ -105,7 +114,7 @@ def test_ceph_is_not_there():
 
 def test_summary():
     warned = healthy(health={"status": "HEALTH_WARN", "checks": [check("A"), check("B", muted=True)]})
-    lines = verify_summary({"a": member(1)}, {"a": SILENT, "b": {}, "c": warned})
+    lines = summary_lines({"a": member(1)}, {"a": SILENT, "b": {}, "c": warned})
     assert [line for line in lines if line.startswith(("Ceph", "Pool", "S3"))] == [
         "Ceph     HEALTH_WARN (A)",
         "Ceph     3 of 3 monitors in quorum, manager pve1 and 2 standbys",

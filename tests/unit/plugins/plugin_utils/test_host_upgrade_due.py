@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.host_upgrade_due import host_upgrade_due
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.host.upgrade import upgrade_due
 
 FRESH = {
     "proxmox": {"installed": True},
@@ -26,13 +26,13 @@ FRESH = {
     ],
 )
 def test_only_a_fresh_node_is_upgraded(state):
-    assert host_upgrade_due(FRESH, ["pve1"], 0)
-    assert not host_upgrade_due(FRESH | state, ["pve1"], 0)
+    assert upgrade_due(FRESH, own_ceph=True, external_ceph=False)
+    assert not upgrade_due(FRESH | state, own_ceph=True, external_ceph=False)
 
 
 @pytest.mark.parametrize(
-    ("library", "external", "due"), [("9.1.7", 1, True), ("9.1.10", 1, False), ("9.1.7", 0, False)]
+    ("library", "external", "due"), [("9.1.7", True, True), ("9.1.10", True, False), ("9.1.7", False, False)]
 )
 def test_the_library_decides_for_external_ceph(library, external, due):
     node = FRESH | {"packages": {"libpve-storage-perl": library}, "python": {"proxmoxer": True}}
-    assert host_upgrade_due(node, [], external) is due
+    assert upgrade_due(node, own_ceph=False, external_ceph=external) is due

@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 import pytest
-from ansible.errors import AnsibleFilterError
-from ansible_collections.baremetal.proxmox.plugins.filter.acme_options import acme_options
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import ACME_DOMAINS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.certificates.acme import node_options
 
 
 def test_domains_take_their_places_and_the_others_are_taken_away():
-    found = acme_options([{"domain": "a.example", "plugin": "cf", "alias": None}, {"domain": "b.example"}], "internal")
+    found = node_options([{"domain": "a.example", "plugin": "cf", "alias": None}, {"domain": "b.example"}], "internal")
     assert found == {
         **dict.fromkeys(ACME_DOMAINS),
         "acme": {"account": "internal"},
@@ -21,9 +21,9 @@ def test_domains_take_their_places_and_the_others_are_taken_away():
 
 
 def test_without_domains_nothing_is_left():
-    assert acme_options([]) == {"acme": None, **dict.fromkeys(ACME_DOMAINS)}
+    assert node_options([], "default") == {"acme": None, **dict.fromkeys(ACME_DOMAINS)}
 
 
 def test_more_than_there_are_places():
-    with pytest.raises(AnsibleFilterError, match="expected at most 6 domains, found 7"):
-        acme_options([{"domain": f"{number}.example"} for number in range(7)])
+    with pytest.raises(InputError, match="expected at most 6 domains, found 7"):
+        node_options([{"domain": f"{number}.example"} for number in range(7)], "default")

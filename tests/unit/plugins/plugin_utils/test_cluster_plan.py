@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.cluster_plan import cluster_plan
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import installed, member
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.cluster.plan import plan_cluster
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import installed, member
 
 HALF = {"cluster__unfinished": "join", "cluster__name": "prod"}
 LISTED = [{"name": "pve1"}, {"name": "pve3"}]
@@ -55,11 +55,19 @@ PLANS = {
 }
 
 
+def plan_of(nodes, name, hosts=None, links=None):
+    return plan_cluster(nodes, name, hosts or list(nodes), links or {})
+
+
+def findings_of(plan):
+    return list(map(str, plan.findings))
+
+
 @pytest.mark.parametrize("nodes, expected", PLANS.values(), ids=PLANS.keys())
 def test_plan(nodes, expected):
-    plan = cluster_plan(nodes, "prod")
-    assert (plan["creator"], plan["seed"], plan["members"], plan["joiners"]) == expected
-    assert plan["findings"] == []
+    plan = plan_of(nodes, "prod")
+    assert (plan.creator, plan.seed, plan.members, plan.joiners) == expected
+    assert findings_of(plan) == []
 
 
 FINDINGS = {
@@ -114,7 +122,7 @@ FINDINGS = {
 
 @pytest.mark.parametrize("nodes, name, findings", FINDINGS.values(), ids=FINDINGS.keys())
 def test_findings(nodes, name, findings):
-    assert cluster_plan(nodes, name)["findings"] == findings
+    assert findings_of(plan_of(nodes, name)) == findings
 
 
 ALONE = {
@@ -128,41 +136,39 @@ def test_members_that_this_run_cannot_start():
     """Else the module would wait for them."""
     nodes = {"a": member(1, **ALONE), "b": None, "c": None}
     lost = ["pve_cluster_members: no quorum in the cluster 'prod': pve2, pve3 offline. Start these nodes and try again"]
-    assert cluster_plan(nodes, "prod", ["a"])["findings"] == lost
-    assert cluster_plan({**nodes, "b": member(2, **ALONE)}, "prod", ["a"])["findings"] == lost
+    assert findings_of(plan_of(nodes, "prod", ["a"])) == lost
+    assert findings_of(plan_of({**nodes, "b": member(2, **ALONE)}, "prod", ["a"])) == lost
 
 
 def test_members_that_this_run_starts():
     nodes = {"a": member(1, **ALONE), "b": member(2, **ALONE), "c": None}
-    assert cluster_plan(nodes, "prod", ["a", "b"])["findings"] == []
+    assert findings_of(plan_of(nodes, "prod", ["a", "b"])) == []
 
 
 def test_a_qdevice_has_votes_too():
     alone = {**ALONE, "cluster__votes": {"expected": 5, "total": 1}}
     nodes = {"a": member(1, **alone), "b": None, "c": None}
-    assert cluster_plan(nodes, "prod", ["a"])["findings"] == []
+    assert findings_of(plan_of(nodes, "prod", ["a"])) == []
 
 
 def test_the_creator_must_take_part():
-    plan = cluster_plan({"a": installed(1), "b": installed(2), "c": installed(3)}, "prod", ["b"])
-    assert plan["findings"] == [
+    plan = plan_of({"a": installed(1), "b": installed(2), "c": installed(3)}, "prod", ["b"])
+    assert findings_of(plan) == [
         "pve_cluster_members: a creates the cluster 'prod', but is not in this run (b). Check --limit"
     ]
 
 
 def test_who_does_not_take_part_does_not_join():
-    plan = cluster_plan({"a": member(1), "b": installed(2), "c": installed(3)}, "prod", ["c"])
-    assert (plan["seed"], plan["joiners"], plan["findings"]) == ("a", ["c"], [])
+    plan = plan_of({"a": member(1), "b": installed(2), "c": installed(3)}, "prod", ["c"])
+    assert (plan.seed, plan.joiners, findings_of(plan)) == ("a", ["c"], [])
 
 
 def test_names_only_if_all_were_read():
-    assert cluster_plan({"a": member(1), "b": member(2)}, "prod")["names"] == ["pve1", "pve2"]
-    assert cluster_plan({"a": member(1), "b": {}}, "prod")["names"] == []
+    assert plan_of({"a": member(1), "b": member(2)}, "prod").names == ["pve1", "pve2"]
+    assert plan_of({"a": member(1), "b": {}}, "prod").names == []
 
 
 def test_links_are_those_of_members_that_state_them():
     links = [{"number": 0, "address": "192.0.2.1"}]
-    plan = cluster_plan(
-        {"a": member(1), "b": member(2), "c": installed(3)}, "prod", links={"a": links, "b": [], "c": links}
-    )
-    assert plan["links"] == [{"name": "pve1", "links": links}]
+    plan = plan_of({"a": member(1), "b": member(2), "c": installed(3)}, "prod", links={"a": links, "b": [], "c": links})
+    assert plan.links == [{"name": "pve1", "links": links}]
