@@ -17,6 +17,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import task
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation import removed
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.presence import LISTS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Values
+from site_playbook import ROOT
 from validate_in_process import judge
 
 # As inside of the roles
@@ -108,6 +109,28 @@ def test_roles_refuse_a_removed_variable(variable):
     with pytest.raises(AnsibleLookupError, match=refusal_of(variable)):
         list(tasks.looked_up(["ceph"], inside_role.variables, DataLoader()))
     assert tasks.task(run(**DEFAULTS), "storage.shared").problems == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("reads_first", [False, True])
+def test_each_role_refuses_removed_variables(play, tmp_path, reads_first):
+    """Only the preflight checks connect before that, to read the hardware."""
+    roles = sorted(role.name for role in (ROOT / "roles").iterdir() if (role.name == "pve_preflight") is reads_first)
+    attempts = []
+    for role in roles:
+        attempt = {"include_role": {"name": f"baremetal.proxmox.{role}", "rolespec_validate": False}}
+        keep = {"set_fact": {"refusals": f"{{{{ refusals | combine({{'{role}': ansible_failed_result | string}}) }}}}"}}
+        attempts.append({"block": [attempt], "rescue": [keep]})
+    save = {"content": "{{ refusals | to_json }}", "dest": str(tmp_path / "refusals")}
+    attempts.append({"copy": save, "delegate_to": "localhost"})
+    own = {"refusals": {}, "pve_cluster_name": "test", **{variable: [] for variable in REPLACEMENTS}}
+    (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"pve": {"hosts": {"pve1": own}}}))
+    (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": "pve", "gather_facts": False, "tasks": attempts}]))
+    ended = play(tmp_path / "hosts.yml", playbook=str(tmp_path / "play.yml"))
+    assert (ended.code, ended.connected) == (0, reads_first), ended.output
+    refusals = yaml.safe_load((tmp_path / "refusals").read_text())
+    for variable in REPLACEMENTS:
+        assert [role for role in roles if refusal_of(variable) not in refusals.get(role, "")] == []
 
 
 @pytest.mark.parametrize(("variable", "replacement"), REPLACEMENTS.items())

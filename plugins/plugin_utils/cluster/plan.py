@@ -23,13 +23,11 @@ class ClusterPlan:
     """Hosts have their inventory names. The default is the plan without a cluster.
 
     names    the node names of all hosts, empty unless all have answered
-    creator  the host that creates the cluster, if it does not exist
-    seed     the host through which the joiners join
+    seed     the host through which the joiners join. It creates the cluster, if that does not exist.
     links    the option C(nodes) of the module cluster_links
     """
 
     names: list[str] = field(default_factory=list)
-    creator: str | None = None
     seed: str | None = None
     members: list[str] = field(default_factory=list)
     joiners: list[str] = field(default_factory=list)
@@ -135,7 +133,6 @@ def plan_cluster(nodes: Nodes, name: str, present: Sequence[str], links: Mapping
         names = []
     return ClusterPlan(
         names=names,
-        creator=creator,
         seed=seed,
         members=members,
         joiners=joiners,

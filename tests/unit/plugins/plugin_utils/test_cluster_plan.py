@@ -13,45 +13,45 @@ LISTED = [{"name": "pve1"}, {"name": "pve3"}]
 PLANS = {
     "the first creates, the others join in order": (
         {"a": installed(1), "b": installed(2), "c": installed(3)},
-        ("a", "a", [], ["b", "c"]),
+        ("a", [], ["b", "c"]),
     ),
     "a running cluster stays as it is": (
         {"a": member(1), "b": member(2), "c": member(3)},
-        (None, "a", ["a", "b", "c"], []),
+        ("a", ["a", "b", "c"], []),
     ),
     "a fourth machine joins through the first member": (
         {"a": member(1), "b": member(2), "d": installed(4)},
-        (None, "a", ["a", "b"], ["d"]),
+        ("a", ["a", "b"], ["d"]),
     ),
     "a new first machine joins and does not create": (
         {"a": installed(1), "b": member(2), "c": member(3)},
-        (None, "b", ["b", "c"], ["a"]),
+        ("b", ["b", "c"], ["a"]),
     ),
     "the seed is a member with quorum": (
         {"a": member(1, cluster__quorate=False), "b": member(2), "c": installed(3)},
-        (None, "b", ["a", "b"], ["c"]),
+        ("b", ["a", "b"], ["c"]),
     ),
     "a cut-off create is finished by the machine that began it": (
         {"a": installed(1), "b": installed(2, **HALF)},
-        ("b", "b", [], ["a"]),
+        ("b", [], ["a"]),
     ),
     "a cut-off join is finished": (
         {"a": member(1), "b": installed(2, **HALF), "c": installed(3)},
-        (None, "a", ["a"], ["b", "c"]),
+        ("a", ["a"], ["b", "c"]),
     ),
     "a cut-off join that took the quorum away is finished first": (
         {"a": member(1, 1, cluster__quorate=False), "b": installed(2), "c": installed(3, **HALF)},
-        (None, "a", ["a"], ["c", "b"]),
+        ("a", ["a"], ["c", "b"]),
     ),
     "a node that is listed without knowing it gives the quorum back": (
         {"a": member(1, cluster__quorate=False, cluster__nodes=LISTED), "b": installed(2), "c": installed(3)},
-        (None, "a", ["a"], ["c", "b"]),
+        ("a", ["a"], ["c", "b"]),
     ),
     "a member that gives no answer does not stop the others": (
         {"a": None, "b": member(2), "c": installed(3)},
-        (None, "b", ["b"], ["c"]),
+        ("b", ["b"], ["c"]),
     ),
-    "one machine alone": ({"a": installed(1)}, ("a", "a", [], [])),
+    "one machine alone": ({"a": installed(1)}, ("a", [], [])),
 }
 
 
@@ -66,7 +66,7 @@ def findings_of(plan):
 @pytest.mark.parametrize("nodes, expected", PLANS.values(), ids=PLANS.keys())
 def test_plan(nodes, expected):
     plan = plan_of(nodes, "prod")
-    assert (plan.creator, plan.seed, plan.members, plan.joiners) == expected
+    assert (plan.seed, plan.members, plan.joiners) == expected
     assert findings_of(plan) == []
 
 
