@@ -91,7 +91,7 @@ def test_approver_sees_the_whole_plan_with_the_verdict_first(tmp_path):
     assert places == sorted(places)
     assert "…" not in job.output
     assert job.code == 2
-    assert job.artifacts["proxmox_plan"] == [{"format": 1, **line} for line in lines]
+    assert job.artifacts["proxmox_plan"] == [{"format": 2, **line} for line in lines]
     assert refusal(job.artifacts, lines) == []
     assert refusal(job.artifacts, [update("420", "group g001")])
 

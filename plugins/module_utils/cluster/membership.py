@@ -35,7 +35,7 @@ LOCAL_CONF = "/etc/corosync/corosync.conf"
 CLUSTER_CONF = "/etc/pve/corosync.conf"
 DATABASE = "/var/lib/pve-cluster/config.db"
 MARK = "/var/lib/baremetal-proxmox/cluster.json"
-_MARK_FORMAT = Format(omits_first=True)
+_MARK_FORMAT = Format()
 # seconds that pmxcfs needs to start or stop
 PATIENCE = 10.0
 # A node without quorum cannot tell whether the others are dead

@@ -11,20 +11,18 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ...module_utils.core.errors import InputError, ProxmoxError
-from ...module_utils.core.url_secrets import mask_values
 from ..hooks import journal
 from ..phases import guest, guest_system, inner_servers, server_guest
 from ..phases.context import Host
 from ..phases.registry import STEPS
 from ..validation import handover
-from . import artifacts, former, mismatch
+from . import artifacts, broader, mismatch, stored
 from .approval_rules import GUEST_SYSTEM, RULES, SERVER_GUEST, SET_UP, ApprovedPlan
-from .lines import FORMAT, Line, complete, list_nodes
+from .lines import Line, list_nodes
 from .page import page
 
 VARIABLE = "pve_plan_approved"
 ARTIFACT = artifacts.LIST
-_OF_PART = {"name", "old", "new"}
 PLAN_AGAIN = "Run plan.yml again, and approve the new plan."
 
 
@@ -86,31 +84,14 @@ def _read(host: Host, now: Sequence[Line]) -> list[Line]:
     path = host.values.get(VARIABLE, "")
     source = f"{VARIABLE}: '{path}'" if from_file else ARTIFACT
     try:
-        stored = json.loads(Path(path).expanduser().read_bytes()) if from_file else artifacts.read(variables, now)
-        found = FORMAT.migrate_each(stored, source)
+        content = json.loads(Path(path).expanduser().read_bytes()) if from_file else artifacts.read(variables, now)
+        return stored.read(content, source)
     except OSError as error:
         raise InputError(f"{source} cannot be read: {error.strerror}.") from None
     except ValueError:
-        found = None
-    if found is None or not all(map(_is_line, found)):
-        raise InputError(f"{source} is not a plan.", hint="Write one with plan.yml and -e pve_plan_file=FILE.")
-    return [_with_masks(complete(one)) for one in found]
-
-
-def _with_masks(one: Line) -> Line:
-    """The plan of an earlier release has the secrets of URLs and headers in clear."""
-    webhook = "notification_target webhook:" in one["subject"]
-    return {**one, "old": mask_values(one["old"], webhook=webhook), "new": mask_values(one["new"], webhook=webhook)}
-
-
-def _is_line(one: object) -> bool:
-    if not isinstance(one, dict) or not {"host", "change", "kind", "effects"} <= one.keys():
-        return False
-    parts = one.get("parts", [])
-    if not isinstance(parts, list) or not all(isinstance(part, dict) and part.keys() >= _OF_PART for part in parts):
-        return False
-    kinds = {"effects": list, "old": dict, "new": dict, **dict.fromkeys(("host", "change", "subject", "action"), str)}
-    return all(isinstance(one[key], kind) for key, kind in kinds.items() if key in one)
+        raise InputError(
+            f"{source} is not a plan.", hint="Write one with plan.yml and -e pve_plan_file=FILE."
+        ) from None
 
 
 def unapproved(lines: Sequence[Line], approved: Sequence[Line]) -> list[Line]:
@@ -120,4 +101,4 @@ def unapproved(lines: Sequence[Line], approved: Sequence[Line]) -> list[Line]:
 
 
 def _is_allowed(plan: ApprovedPlan, one: Line) -> bool:
-    return any(rule(plan, wording) for wording in former.wordings(one) for rule in RULES)
+    return any(rule(plan, wording) for wording in broader.wordings(one) for rule in RULES)

@@ -10,9 +10,9 @@ import re
 from collections.abc import Sequence
 
 from ..phases.registry import STEPS
-from . import former, hook_lines, pending
+from . import hook_lines, pending
 from .covering import covers
-from .lines import Line
+from .lines import REMOVING, Line
 
 SET_UP = "set up"
 GUEST_SYSTEM = "guest_system.system"
@@ -61,7 +61,17 @@ class ApprovedPlan:
 
 def _is_harmless(now: Line) -> bool:
     """Return whether the line is a change that neither deletes an object, destroys, interrupts nor moves data."""
-    return now["kind"] == "change" and not now["effects"] and not former.had_mark(now)
+    return now["kind"] == "change" and not now["effects"] and not _removes(now)
+
+
+def _removes(now: Line) -> bool:
+    """Return whether the line removes an object, or lets a job remove backups. Not all of these have a mark."""
+    new = now["new"]
+    if now["subject"].startswith("pbs_prune_job ") and not new.get("disable"):
+        return now["action"] != "update" or bool({*now["old"], *new} - {"comment", "schedule"})
+    if now["subject"].startswith("pbs_sync_job ") and new.get("remove_vanished"):
+        return True
+    return now["action"] in REMOVING or now["change"] == "remove the QDevice"
 
 
 def approved_change(plan: ApprovedPlan, now: Line) -> bool:

@@ -13,7 +13,8 @@ from typing import Any
 from ..common import awx
 from ..validation import handover
 from ..validation.raw import plain
-from .lines import FORMAT, Line
+from .lines import Line
+from .stored import FORMAT
 
 LIST = "proxmox_plan"
 # The same as one text, which arrives unchanged

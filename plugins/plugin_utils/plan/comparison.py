@@ -36,8 +36,9 @@ from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
 from ..validation.declared import index_interfaces
 from . import approval, hook_lines, pending, postponement, releases
-from .lines import FORMAT, Kind, Line, complete, line, remark
+from .lines import Kind, Line, complete, line, remark
 from .schedule import PLAN, Schedule
+from .stored import FORMAT
 
 _CREATING = ("create", "recreate", "rebuild")
 PHASE = Phase("compare")

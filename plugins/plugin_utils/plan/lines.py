@@ -10,12 +10,10 @@ from collections.abc import Iterable, Mapping
 from typing import Literal, NotRequired, TypedDict, cast
 
 from ...module_utils.core.effects import Change
-from ...module_utils.core.formats import Format
 from ..phases.model import Step
 
 Kind = Literal["change", "problem", "unknown"]
-# Of each line in a plan file or an artifact
-FORMAT = Format()
+REMOVING = ("delete", "recreate")
 
 
 class Part(TypedDict):
@@ -59,6 +57,10 @@ def remark(step: Step, host: str, text: str, kind: Kind, action: str = "") -> Li
     found = line(step, host, Change("", text.removeprefix(f"{host}: ")), kind)
     found["action"] = action
     return found
+
+
+def reworded(one: Line, action: str, subject: str) -> Line:
+    return {**one, "action": action, "subject": subject, "change": f"{action} {subject}"}
 
 
 def list_nodes(lines: Iterable[Mapping[str, object]]) -> dict[str, str]:

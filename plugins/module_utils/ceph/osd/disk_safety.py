@@ -26,7 +26,7 @@ from .disks import GROUP, VOLUME, Disk, Disks, Label
 
 STORAGES = "/etc/pve/storage.cfg"
 STATE = f"{MARKS}/ceph-osd.json"
-_FORMAT = Format(omits_first=True)
+_FORMAT = Format()
 _LABELS = ("ceph_osd", "ceph_remains")
 
 

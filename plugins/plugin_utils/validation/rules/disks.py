@@ -53,7 +53,7 @@ def shared_disks(inventory: Inventory) -> Iterator[Finding]:
             identity = wwn or disk_claims.san_path(device)
             if identity and (other := owners.setdefault(identity, place)).host != host.name:
                 problem = f"{device} {'is' if wwn else 'may be'} the same disk as in {other.path} on {other.host}"
-                # released inventories have this. Preflight refuses it if the hosts really share the disk.
+                # Preflight refuses it if the hosts really share the disk.
                 osds = all(one.path.startswith("pve_ceph_osds") for one in (place, other))
                 yield place.finding(problem, luns.HINT, warning=osds or not wwn)
 

@@ -18,7 +18,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs i
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.mappings import HardwareMapping
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import tracking
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, comparison, recheck
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, comparison, recheck, stored
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import STEP, Team, vms
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_absent_items import (  # noqa: F401
     errors,
@@ -279,7 +279,7 @@ def test_group_that_was_granted_by_hand_is_drift(team, groups, removal):
 def test_approval_from_before_the_mark_still_covers_the_same_removal(team):
     team.site(eva(groups=["admins", "operators"]))
     team.plan(eva(groups=["operators"]))
-    approved = [{**one, "effects": []} for one in team.lines]
+    approved = stored.read([{**one, "effects": []} for one in team.lines], "plan")
     assert approval.unapproved(team.lines, approved) == []
     team.plan(eva(groups=[]))
     assert [one["effects"] for one in approval.unapproved(team.lines, approved)] == [["interrupts"]]

@@ -18,6 +18,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.jobs import SyncJob
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import stored
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.approval import unapproved
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line
 
@@ -120,16 +121,18 @@ def test_only_removals_that_lose_or_interrupt_are_marked(tmp_path, monkeypatch):
     for words in ("revokes the permissions of ops on /", "permissions end for bob@pve", "stored password is lost"):
         assert words in shown(lines)
     # 0.7.0 had the same mark on all of them
-    assert unapproved(lines, [{**one, "effects": ["destroys"]} for one in lines]) == []
+    assert unapproved(lines, stored.read([{**one, "effects": ["destroys"]} for one in lines], "plan")) == []
     unmarked = [{**one, "effects": []} for one in lines]
-    assert unapproved(lines, unmarked) == [one for one in lines if one["effects"]]
+    assert unapproved(lines, stored.read(unmarked, "plan")) == [one for one in lines if one["effects"]]
 
 
-def test_disabled_user_is_marked_and_a_plan_without_the_mark_covers_it(tmp_path, monkeypatch):
+def test_disabled_user_is_marked_and_only_a_plan_of_format_1_covers_it_without_the_mark(tmp_path, monkeypatch):
     api = open_cluster(tmp_path, monkeypatch, user=[{"userid": "bob@pve"}])
     (one,) = plan(api, monkeypatch, user=[{"userid": "bob@pve", "enable": False}])
     assert one["effects"] == ["interrupts"]
-    assert unapproved([one], [{**one, "effects": []}]) == []
+    unmarked = {**one, "effects": []}
+    assert unapproved([one], stored.read([unmarked], "plan")) == []
+    assert unapproved([one], stored.read([stored.FORMAT.stamp(unmarked)], "plan")) == [one]
 
 
 def test_approved_removal_of_a_stopped_guest_covers_no_running_one():

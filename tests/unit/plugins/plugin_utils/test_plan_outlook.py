@@ -201,4 +201,4 @@ def test_plan_file_has_the_number_of_its_format(tmp_path):
     planned = {"host": "pve1", "change": "create group night"}
     host = run(pve_plan_file=str(tmp_path / "plan.json"), __pve_plan={"lines": [planned]}).own
     (call,) = comparison.file(host)
-    assert json.loads(call.arguments["content"]) == [{"format": 1, **planned}]
+    assert json.loads(call.arguments["content"]) == [{"format": 2, **planned}]

@@ -16,7 +16,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine imp
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.members import Members
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common import repeats
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, tasks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, stored, tasks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line
 
 from .test_plan_outlook import Hosts, run
@@ -36,8 +36,19 @@ def said(step, words, **more):
         ("ceph.monitor", "create the monitor", "repair the monitor"),
         ("ceph.metadata_server", "create the metadata server", "enable the metadata server"),
         ("ceph.init", "initialize Ceph", "update the configuration of Ceph"),
-        ("ceph.manager_modules", "change ceph mgr module", "disable manager modules"),
         ("ceph.osds", "update osd.3", "update osd.3: device class ssd -> hdd"),
+    ],
+)
+def test_broader_words_approve_the_same_change_and_no_more(step, before, now):
+    more = [said(step, now, new={"a": 1}), said(step, now, effects=("destroys",))]
+    assert approval.unapproved([said(step, now), *more], [said(step, before)]) == more
+    assert approval.unapproved([said(step, now), said(step, before)], [said(step, now)]) == [said(step, before)]
+
+
+@pytest.mark.parametrize(
+    ("step", "before", "now"),
+    [
+        ("ceph.manager_modules", "change ceph mgr module", "disable manager modules"),
         ("gateways.gateway", "change ceph rgw", "start the object gateway"),
         ("gateways.removal", "change ceph rgw", "remove the object gateway"),
         ("host.settings", "change node settings", APPLY),
@@ -47,10 +58,30 @@ def said(step, words, **more):
         ("resources.cluster", "change sdn", "apply the SDN configuration"),
     ],
 )
-def test_former_words_approve_the_same_change_and_no_more(step, before, now):
+def test_words_of_format_1_approve_the_same_change_and_no_more(step, before, now):
     more = [said(step, now, new={"a": 1}), said(step, now, effects=("destroys",))]
-    assert approval.unapproved([said(step, now), *more], [said(step, before)]) == more
-    assert approval.unapproved([said(step, now), said(step, before)], [said(step, now)]) == [said(step, before)]
+    assert approval.unapproved([said(step, now), *more], stored.read([said(step, before)], "plan")) == more
+    for approved, refused in ((now, before), (before, now)):
+        current = stored.read([stored.FORMAT.stamp(said(step, approved))], "plan")
+        assert approval.unapproved([said(step, now), said(step, before)], current) == [said(step, refused)]
+
+
+def test_line_with_only_its_text_is_migrated():
+    (approved, now) = (said("resources.cluster", words) for words in ("change sdn", "apply the SDN configuration"))
+    text = {key: approved[key] for key in ("step", "host", "change", "kind", "effects")}
+    assert approval.unapproved([now], stored.read([text], "plan")) == []
+
+
+def test_words_of_format_1_apply_no_settings_of_another_module():
+    approved = stored.read([said("host.settings", "change node settings")], "plan")
+    assert approval.unapproved([said("security.machine", APPLY)], approved)
+
+
+@pytest.mark.parametrize("number", [1, 2])
+@pytest.mark.parametrize("damage", [{"subject": 7}, {"id": []}, {"parts": [7]}, {"old": None}, {"meanings": 7}])
+def test_damaged_line_is_no_plan(number, damage):
+    with pytest.raises(ValueError, match="not a line"):
+        stored.read([{"format": number, **said("host.settings", APPLY), **damage}], "plan")
 
 
 def test_settings_of_one_module_do_not_approve_those_of_another():
