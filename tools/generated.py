@@ -64,6 +64,11 @@ def subclasses(package: str, base: type, without: Collection[str] = ()) -> Itera
                     yield value
 
 
+def file_of(definition: type) -> str:
+    """Return the dotted name of its file, below module_utils."""
+    return definition.__module__.removeprefix(f"{PLUGINS}.module_utils.")
+
+
 def of_spec(option: Mapping[str, Any]) -> dict[str, Any]:
     return {
         key: Row(value) if isinstance(value, (list, tuple)) else value for key, value in option.items() if key in SHOWN

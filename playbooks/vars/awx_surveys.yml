@@ -148,9 +148,10 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_recover_guests
-        question_description: VMIDs or names of the only guests to bring back. A listed guest also goes on if it loses a
-          volume, if a newer copy is out of reach, if its backup may not fit, or if its node lacks a snippet or free memory.
-          Without an answer, the inventory decides.
+        question_description: VMIDs or names of the only guests to bring back. By default, all. A listed guest also goes
+          on if it loses a volume, if a newer copy is out of reach, if its disks may have changed places since the backup,
+          if its backup may not fit on a thin storage, or if its node lacks a snippet or free memory. Without an answer,
+          the inventory decides.
         variable: pve_recover_guests
         required: false
         type: text

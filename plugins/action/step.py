@@ -113,7 +113,7 @@ class ActionModule(RecordsSteps):
             return {"changed": True, **shown} if call.changes else {}
         task = self._task.copy()
         task.action = module
-        task.args = self._with_defaults(task.action, dict(call.arguments))
+        task.args = self._with_defaults(task.action, call.with_variables)
         actions = self._shared_loader_obj.action_loader
         usual = "baremetal.proxmox.node_module" if own else "ansible.legacy.normal"
         action = actions.get(

@@ -23,6 +23,12 @@ description:
     a change, for example with an empty O(config[].bridge_ports), it names the guests in a warning.
   - If an earlier run left an unconfirmed change, the module waits for its rollback.
   - The role C(baremetal.proxmox.pve_network) runs these steps in the right order.
+extends_documentation_fragment:
+  - baremetal.proxmox.node
+seealso:
+  - module: baremetal.proxmox.node_network_confirm
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   config:
     description:
@@ -248,12 +254,6 @@ options:
   host:
     description: Inventory name of the machine for error messages.
     type: str
-extends_documentation_fragment:
-  - baremetal.proxmox.node
-seealso:
-  - module: baremetal.proxmox.node_network_confirm
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 """

@@ -31,6 +31,8 @@ notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   nodes:
     description: Names of the lost nodes. Run the module on another node.
@@ -38,9 +40,8 @@ options:
     elements: str
     required: true
   state:
-    description:
-      - V(rejoining) prepares the return of nodes with a new boot disk, and moves no guest. Until the module
-        runs with V(recovered), HA neither moves guests to these nodes nor starts any there.
+    description: V(rejoining) prepares the return of nodes with a new boot disk, and moves no guest. Until
+      the module runs with V(recovered), HA neither moves guests to these nodes nor starts any there.
     type: str
     choices: [recovered, rejoining]
     default: recovered
@@ -54,7 +55,7 @@ options:
     elements: str
     default: []
   exclude:
-    description: VMIDs or names of guests that stay where they are.
+    description: VMIDs or names of guests that wait for the repair of their node.
     type: list
     elements: str
     default: []
@@ -100,8 +101,6 @@ options:
       is back.
     type: int
     default: 600
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

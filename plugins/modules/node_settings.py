@@ -21,10 +21,12 @@ description:
 notes:
   - Containers share the kernel of their host, so only files are written there, and kernel parameters are ignored.
   - No packages are installed. Time servers require C(chrony), unattended upgrades C(unattended-upgrades), the iSCSI initiator
-    C(open-iscsi), and multipath C(multipath-tools).
+    C(open-iscsi), and multipath C(multipath-tools). A pinned kernel has to be installed.
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   config:
     description: The settings. V(null) is the same as not set.
@@ -51,9 +53,7 @@ options:
         type: list
         elements: str
       kernel:
-        description:
-          - The kernel to boot, such as V(6.17.13-2-pve), even if there are newer ones. It has to be installed.
-          - V(latest) removes the pin.
+        description: The kernel to boot, such as V(6.17.13-2-pve), even if there are newer ones. V(latest) removes the pin.
         type: str
         version_added: 0.3.0
       cmdline:
@@ -61,7 +61,6 @@ options:
           - Kernel parameters to set, such as V(intel_iommu=on). Other parameters are kept.
           - They replace all parameters of the same name, so that V(iommu=pt) replaces C(iommu=soft). List all values of
             a parameter that occurs several times, such as C(console).
-          - The boot loader is detected. If its command fails, the previous files are restored.
         type: list
         elements: str
       cmdline_absent:
@@ -73,7 +72,7 @@ options:
         type: list
         elements: str
       module_options:
-        description: Options by kernel module, as in modprobe.d(5). A change updates the initramfs.
+        description: Options by kernel module, each as one line of modprobe.d(5). A change updates the initramfs.
         type: dict
       module_blacklist:
         description: Kernel modules that are not loaded automatically. A change updates the initramfs.
@@ -90,9 +89,8 @@ options:
         type: str
         choices: [keep, 'off']
       zfs_arc_max:
-        description:
-          - Maximum size of the ZFS cache in bytes, or with a unit as in V(8G). V(0) is the default of ZFS.
-          - Must be above O(config.zfs_arc_min), or ZFS ignores it.
+        description: Maximum size of the ZFS cache in bytes, or with a unit as in V(8G). V(0) is the default of ZFS, which
+          ignores a maximum that is not above the minimum.
         type: str
       zfs_arc_min:
         description: Minimum size of the ZFS cache, such as V(1G). V(0) is the default of ZFS, 1/32 of the memory.
@@ -106,13 +104,13 @@ options:
       unattended_upgrades:
         description:
           - V(security) installs Debian's security updates automatically, but no Proxmox packages, and never reboots.
-          - V(absent) removes this policy.
+          - V(absent) removes this policy. The role also removes the package C(unattended-upgrades).
         type: str
         choices: [absent, security]
       iscsi_initiator:
         description:
           - iSCSI initiator name, such as V(iqn.2026-01.org.example:pve1). It has to be unique, and the SAN has to allow
-            it.
+            it. Without one, the machine keeps the name that Debian has generated.
           - A change requires a reboot if the machine is connected to a SAN.
         type: str
       multipath_wwids:
@@ -121,8 +119,6 @@ options:
           - Other WWIDs in this file are kept. To remove one, run C(multipath -w WWID).
         type: list
         elements: str
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -235,7 +235,7 @@ from collections.abc import Set as AbstractSet
 from typing import Any, NamedTuple
 
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
-from ..module_utils.core import errors
+from ..module_utils.core import errors, variables
 from ..module_utils.core.effects import EFFECTS, INTERRUPTS, MOVES_DATA, Change
 from ..module_utils.core.findings import Finding
 from ..module_utils.core.masking import HIDDEN, Module, masked, secrets
@@ -262,7 +262,7 @@ class _Module(Module):
     """Remembers what the user wrote, by step and module."""
 
     # The modules whose options are masked. A run imports only those that its steps name.
-    used: AbstractSet[str] = operations.NAMES | batch.DEFINITIONS.keys()
+    used: AbstractSet[str] = operations.PLACES.keys() | batch.DEFINITIONS.keys()
 
     def prepare(self) -> None:
         self.used = used = set[str]()
@@ -281,7 +281,7 @@ class _Module(Module):
     @property
     def masked_spec(self) -> dict[str, Any]:
         modules = batch.spec(self.used)
-        for name in self.used & operations.NAMES:
+        for name in self.used & operations.PLACES.keys():
             modules["options"][name] = {"type": "dict", "options": operations.named(name).arguments}
         steps = {"type": "list", "options": {**STEP, "modules": modules}}
         return {**self.argument_spec, "steps": steps, "tracking": batch.MASKED_TRACKING}
@@ -374,7 +374,7 @@ def _changes(
     modules = step["modules"]
     failures: list[errors.ProxmoxError] = []
     problems: list[str] = []
-    own = [name for name in modules if name in operations.NAMES]
+    own = [name for name in modules if name in operations.PLACES]
     for name in own:
         if not (operations.named(name).api and module.params["stopped"]):
             refusals: list[errors.ProxmoxError] = []
@@ -408,7 +408,8 @@ def _texts(failures: list[errors.ProxmoxError]) -> list[str]:
 
 
 def _on_node(module: _Module, name: str, options: Mapping[str, Any], *, reboots: bool) -> Iterator[Line]:
-    operation = operations.named(name)
+    operation, options = operations.named(name), dict(options)
+    variables.adopt(options)
     view = View(module, batch.checked(name, options, operation.arguments))
     view.pending = []
     result = operation.converge(view)

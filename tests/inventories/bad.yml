@@ -383,14 +383,19 @@
     - >-
       pve1, pve2, pve3: pve_host_timezone: expected a time zone such as Europe/Vienna, found 'Europe Vienna'
     - >-
-      pve1, pve2, pve3: pve_host_watchdog: expected the name of a kernel module such as ipmi_watchdog, found 'softdog; reboot'
+      pve1, pve2, pve3: pve_host_ntp_servers[0]: expected an address or a host name, optionally followed by chrony options,
+      found ''
     - >-
       pve1, pve2, pve3: pve_host_modules[1]: expected the name of a kernel module, found 'vfio pci'
     - >-
       pve1, pve2, pve3: pve_host_module_blacklist[1]: expected the name of a kernel module, found 'no/such'
     - >-
-      pve1, pve2, pve3: pve_host_ntp_servers[0]: expected an address or a host name, optionally followed by chrony
-      options, found ''
+      pve1, pve2, pve3: pve_host_swappiness: expected 0 to 200, found 500
+    - >-
+      pve1, pve2, pve3: pve_host_watchdog: expected the name of a kernel module such as ipmi_watchdog, found 'softdog;
+      reboot'
+    - >-
+      pve1, pve2, pve3: pve_network_confirm_timeout: expected 1 or more, found 0
     - >-
       pve1, pve2, pve3: pve_host_packages[0]: expected a Debian package name, found 'Postfix'
     - >-
@@ -398,13 +403,9 @@
     - >-
       pve1, pve2, pve3: pve_host_keyring_checksum: expected a checksum such as sha256:DIGEST, found '136673'
     - >-
-      pve1, pve2, pve3: pve_host_swappiness: expected 0 to 200, found 500
-    - >-
       pve1, pve2, pve3: pve_host_reboot_timeout: expected 1 or more, found 0
     - >-
       pve1, pve2, pve3: pve_cluster_timeout: expected 1 or more, found -1
-    - >-
-      pve1, pve2, pve3: pve_network_confirm_timeout: expected 1 or more, found 0
 - name: no time to read a host
   set: {pve.pve_read_timeout: 0}
   errors:
@@ -488,30 +489,29 @@
     pve.pve_host_sysctl: {vm.swappiness: {value: 10}, "net ipv4": 1, kernel.pid_max: null}
   errors:
     - >-
-      pve1, pve2, pve3: pve_host_cmdline: expected a single parameter without spaces, quotes, \, $, ` or #, found
+      pve1, pve2, pve3: pve_host_cmdline[0]: expected a single parameter without spaces, quotes, \, $, ` or #, found
       'intel_iommu=on iommu=pt'
     - >-
-      pve1, pve2, pve3: pve_host_cmdline_absent: expected a single parameter without spaces, quotes, \, $, ` or #, found
+      pve1, pve2, pve3: pve_host_cmdline_absent[1]: expected a single parameter without spaces, quotes, \, $, ` or #, found
       'a$b'
     - >-
-      pve1, pve2, pve3: pve_host_cmdline: also in pve_host_cmdline_absent: quiet
-    - >-
       pve1, pve2, pve3: pve_host_module_options.kvm: expected module options in one line such as 'ids=10de:1eb8', found
-      a list
+      ['ignore_msrs=1']
     - >-
       pve1, pve2, pve3: pve_host_module_options.vfio pci: expected the name of a kernel module, found 'vfio pci'
     - >-
-      pve1, pve2, pve3: pve_host_sysctl.vm.swappiness: expected a number or one line of text, found a dictionary
+      pve1, pve2, pve3: pve_host_sysctl.vm.swappiness: expected a number or one line of text, found {'value': 10}
     - >-
-      pve1, pve2, pve3: pve_host_sysctl.net ipv4: expected a kernel setting such as net.ipv4.ip_forward, found 'net
-      ipv4'
+      pve1, pve2, pve3: pve_host_sysctl.net ipv4: expected a kernel setting such as net.ipv4.ip_forward, found 'net ipv4'
     - >-
       pve1, pve2, pve3: pve_host_sysctl.kernel.pid_max: expected a number or one line of text, found null
+    - >-
+      pve1, pve2, pve3: pve_host_cmdline: also in pve_host_cmdline_absent: quiet
 - name: sizes of the cache of ZFS
   set: {pve1.pve_host_zfs_arc_max: 8 apples, pve2.pve_host_zfs_arc_max: 1G, pve2.pve_host_zfs_arc_min: 8G}
   errors:
     - >-
-      pve1: pve_host_zfs_arc_max: expected a number of bytes or a size such as 8G, found '8 apples'
+      pve1: pve_host_zfs_arc_max: expected a size such as 8G, found '8 apples'
     - >-
       pve2: pve_host_zfs_arc_max: expected more than pve_host_zfs_arc_min, found '1G'
 - name: pings to nowhere

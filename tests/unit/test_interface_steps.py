@@ -28,16 +28,16 @@ ZONE = {"zone": "office", "type": "evpn", "controller": "evpn", "vrf_vxlan": 100
         ({"pve_sdn_zones": [ZONE | {"nodes": ["pve2", "pve1"]}]}, ["vrf_office"]),
         ({"pve_sdn_zones": [{"zone": "office", "type": "simple"}]}, ["vrf_office"]),
         ({"__pve_recover_situation": {"rejoining": ["pve1"]}}, ["vrf_office"]),
-        ({"pve_sdn_zones": [ZONE | {"zone": "ofice"}]}, None),
-        ({"pve_sdn_zones": [ZONE | {"nodes": ["pve2", "pve11"]}]}, None),
-        ({"pve_sdn_zones": [ZONE | {"nodes": "pve2,pve11"}]}, None),
-        ({"pve_sdn_zones": [ZONE | {"state": "absent"}]}, None),
-        ({"pve_sdn_zones": [{"zone": "office", "type": "vlan", "bridge": "vmbr0"}]}, None),
+        ({"pve_sdn_zones": [ZONE | {"zone": "ofice"}]}, []),
+        ({"pve_sdn_zones": [ZONE | {"nodes": ["pve2", "pve11"]}]}, []),
+        ({"pve_sdn_zones": [ZONE | {"nodes": "pve2,pve11"}]}, []),
+        ({"pve_sdn_zones": [ZONE | {"state": "absent"}]}, []),
+        ({"pve_sdn_zones": [{"zone": "office", "type": "vlan", "bridge": "vmbr0"}]}, []),
     ],
 )
 def test_only_a_vrf_that_sdn_may_bring_is_awaited(variables, awaited):
     (call,) = network.survey(host("pve1", {"pve_network_interfaces": [UPLINK], "pve_host_name": "pve1", **variables}))
-    assert call.arguments.get("awaited_vrfs") == awaited
+    assert call.arguments["awaited_vrfs"] == awaited
 
 
 @pytest.mark.parametrize("held", [{}, {"eno2.100": "vrf_office"}])

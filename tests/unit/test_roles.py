@@ -6,10 +6,6 @@ import re
 from pathlib import Path
 
 import pytest
-from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.settings import CONFIG_SPEC, OF_BACKUP_SERVER
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import host
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION, STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS
 
@@ -33,19 +29,7 @@ def test_python_is_bootstrapped_in_one_place():
     assert raw == [ROLES / "pve_host" / "tasks" / "python.yml"]
 
 
-def test_new_setting_of_a_host_reaches_its_module(monkeypatch):
-    monkeypatch.setitem(CONFIG_SPEC, "journal_max_use", {"type": "str"})
-    monkeypatch.setitem(SPECS.options, "pve_host_journal_max_use", {"type": "str"})
-    variables = {"inventory_hostname": "pve1", "pve_host_address": "192.0.2.11", "pve_host_journal_max_use": "1G"}
-    assert host.config(Run(variables, DataLoader()).own) == {"journal_max_use": "1G"}
-
-
-def test_settings_of_a_backup_server_reach_their_module():
-    documented = {name for name in CONFIG_SPEC if f"pbs_server_{name}" in SPECS.options}
-    assert documented - {"address"} == set(OF_BACKUP_SERVER)
-
-
-@pytest.mark.parametrize("phase", ["accept", "alerts", "cluster", "drill", "gather", "recover", "restore", "security"])
+@pytest.mark.parametrize("phase", ["accept", "alerts", "cluster", "drill", "gather", "restore", "security"])
 def test_phase_that_lists_its_variables_leaves_none_out(phase):
     """These pass only some variables on as they are, so they cannot take the names from their modules."""
     role, utils = f"pve_{phase}", ROLES.parent / "plugins/plugin_utils"

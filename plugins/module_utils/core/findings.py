@@ -77,6 +77,8 @@ def expected(what: str, value: Any, hint: str = "") -> Invalid:
 
 def show(value: Any) -> str:
     """A value in a sentence."""
+    if value is None:
+        return "null"
     if isinstance(value, bool):
         return str(value).lower()
     if isinstance(value, (dict, list)):

@@ -7,9 +7,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
+from typing import Any
 
 from .errors import Refused
 from .findings import expected
+from .parsers import matching
 
 # PVE/JSONSchema.pm, format pve-node; the label length is that of DNS
 NODE = re.compile(r"[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?")
@@ -36,6 +39,17 @@ CRUSH = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 CRUSH_MEANING = "letters, digits, '_', '.' and '-', not beginning with a dot or a hyphen"
 DEVICE = re.compile(r"(?:/(?!\.\.?(?:/|$))[^/\x00\n]+)+")
 DEVICE_MEANING = "the path of a disk, such as /dev/disk/by-id/…"
+
+
+read_node_name = matching(NODE, f"a node name ({NODE_MEANING})")
+
+
+def read_storage_mapping(given: Mapping[Any, Any]) -> dict[str, str]:
+    """Raises Invalid."""
+    for old, new in given.items():
+        if not isinstance(new, str) or not new.strip():
+            raise expected("the name of a storage", new).inside(str(old))
+    return {str(old).strip(): new.strip() for old, new in given.items()}
 
 
 def has_dot_segment(name: str) -> bool:

@@ -13,26 +13,28 @@ from typing import Any, ClassVar
 from ansible.module_utils.basic import AnsibleModule
 
 from . import masking
+from .option import spec_of
 from .prepared import PreparedModule
 
 Result = Mapping[str, Any]
 
 
 class Operation(ABC):
-    """One subclass in a file of the package C(operations).
+    """One subclass in a file of the folder C(modules) of its subject.
 
     module         the name of the module
-    arguments      its argument spec, and C(relations), such as C(required_if)
+    options        their dataclass (C(option.py)), and C(relations) between them, such as C(required_if)
     connection     further options for the API of another host, which the plan does not take
     planned        the plan runs it in check mode. Otherwise, a step has to declare what it changes
     api            it needs the API of the host, so the plan leaves it out while that is down
     lock           it may take the lock of the cluster, and has to know which run it belongs to
 
-    C(documentation), C(examples) and C(returns) are YAML, as in a module. Types, choices and defaults come from C(arguments).
+    C(documentation), C(examples) and C(returns) are YAML, as in a module. The options document themselves.
     """
 
     module: ClassVar[str] = ""
-    arguments: ClassVar[Mapping[str, Any]]
+    options: ClassVar[type | None] = None
+    arguments: ClassVar[Mapping[str, Any]] = {}
     relations: ClassVar[Mapping[str, Any]] = {}
     connection: ClassVar[Mapping[str, Any]] = {}
     planned: ClassVar[bool] = False
@@ -42,6 +44,10 @@ class Operation(ABC):
     documentation: ClassVar[str]
     examples: ClassVar[str]
     returns: ClassVar[str]
+
+    def __init_subclass__(cls) -> None:
+        if cls.options:
+            cls.arguments = spec_of(cls.options)
 
     @abstractmethod
     def converge(self, module: AnsibleModule) -> Result:

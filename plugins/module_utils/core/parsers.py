@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
 from .findings import Invalid, expected, listed
@@ -82,6 +82,18 @@ def read_choice(value: object, choices: Collection[object]) -> object:
     if len(found) != 1:
         raise expected(f"one of {listed(choices)}", value)
     return found[0]
+
+
+def matching(pattern: re.Pattern[str] | str, meaning: str) -> Callable[[object], str]:
+    """Return a parser for texts of this form. It ignores the spaces around them."""
+
+    def read(value: object) -> str:
+        text = str(value).strip()
+        if not re.fullmatch(pattern, text):
+            raise expected(meaning, value)
+        return text
+
+    return read
 
 
 def read_list(value: object) -> list[object]:

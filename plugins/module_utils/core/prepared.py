@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
+from . import variables
+
 BUNDLE = "_baremetal_proxmox_bundle"
 
 
@@ -16,6 +18,7 @@ class PreparedModule(AnsibleModule):
         """Ansible has no public hook between reading the options and checking and logging them."""
         super()._load_params()
         self.params.pop(BUNDLE, None)
+        variables.adopt(self.params)
         self.prepare()
 
     def prepare(self) -> None:

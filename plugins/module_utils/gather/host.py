@@ -18,13 +18,15 @@ from ..cluster.membership import Membership
 from ..cluster.running import resolve
 from ..core import url_secrets
 from ..core.errors import ProxmoxError
+from ..core.option import as_arguments, read_options
 from ..network.nics import devices
 from ..network.node import PENDING, NodeNetwork
-from ..node import apt_sources, kernel_pin, kernel_settings
-from ..node import settings as _settings
-from ..node.boot import boot_loader, name_of
-from ..node.configuration import Configuration, Symlink, read_content
+from ..node import apt_sources
+from ..node.configuration import Configuration, Context
+from ..node.host_setting import HostSetting
 from ..node.machine import Machine
+from ..node.options import HostOptions, map_variables
+from ..node.settings import SETTINGS, find_packages
 from . import confidential
 from .interfaces import adoptable
 from .resources import Found
@@ -49,16 +51,6 @@ CEPH_REPOSITORIES = {
 }
 Entry = tuple[str, str, frozenset[str]]
 MICROCODE = {"GenuineIntel": "intel-microcode", "AuthenticAMD": "amd64-microcode"}
-# what the installer or the boot loader puts there
-_OF_THE_LOADER = frozenset({"root", "boot", "BOOT_IMAGE", "initrd", "rootflags", "resume", "ro", "rw", "quiet"})
-# Where administrators keep settings for which the role has files of its own, and how their lines start
-_BY_HAND = {
-    "ntp_servers": (("chrony/chrony.conf", "chrony/*.d/*"), r"(server|pool|peer)\s+(?!\S*debian\.pool\.ntp\.org)\S"),
-    "sysctl": (("sysctl.conf", "sysctl.d/*.conf"), r"[\w-]"),
-    "modules": (("modules", "modules-load.d/*.conf"), r"\w"),
-    "module_options": (("modprobe.d/*.conf",), r"options\s(?!zfs(\s+zfs_arc_m(in|ax)=\d+)+$)"),
-    "module_blacklist": (("modprobe.d/*.conf",), r"blacklist\s"),
-}
 _NOT_BY_HAND = re.compile(r"baremetal-proxmox|^(pve|qemu-server|30-ceph-osd|intel-microcode|amd64-microcode)\b")
 
 
@@ -74,31 +66,38 @@ def network(node: NodeNetwork, found: Found, variable: str = "pve_network_interf
 
 def settings(machine: Machine, found: Found, role: str = "pve_host") -> None:
     """The variables of a role for what the module node_settings knows."""
-    offered = _settings.OF_BACKUP_SERVER if role == "pbs_server" else _settings.CONFIG_SPEC
-    known = {name: value for name, value in _read_settings(machine).items() if name in offered}
-    for names in _settings.OPTION_GROUPS:
-        values = {name: known[name] for name in names if name in known}
-        reason = "is not in force, or its file was edited by hand"
-        try:
-            parts = _settings.build_settings(values, _settings.Context(machine, check=True))
-            result = Configuration(machine, parts).result(check=True)
-            differs = result["changed"] or result["not_in_force"] or any(part.pending for part in parts)
-        except ProxmoxError as error:
-            differs, reason = True, f"would be refused ({error})"
+    variables = map_variables(role)
+    for setting in SETTINGS:
+        gathered = as_arguments(setting.gather(machine))
+        values = {name: value for name, value in gathered.items() if name in variables and value not in ("", [], {})}
+        obstacle = _find_obstacle(machine, setting, values)
         for name, value in values.items():
-            if differs:
-                found.notes.append(f"{role}_{name}: {value} {reason}, so it is left out")
+            if obstacle:
+                found.notes.append(f"{variables[name]}: {value} {obstacle}, so it is left out")
             else:
-                found.add(f"{role}_{name}", value)
-    for name, (patterns, start) in _BY_HAND.items():
-        if name in offered and (files := _files_with(machine, patterns, start)):
-            found.notes.append(f"{role}_{name}: the role has its own file, so {', '.join(files)} is not gathered")
+                found.add(variables[name], value)
+        for name, (patterns, start) in setting.by_hand.items():
+            if name in variables and (files := _files_with(machine, patterns, start)):
+                found.notes.append(
+                    f"{variables[name]}: the role has its own file, so {', '.join(files)} is not gathered"
+                )
+
+
+def _find_obstacle(machine: Machine, setting: HostSetting, values: Mapping[str, Any]) -> str:
+    """Return why these values would not leave the machine as it is."""
+    try:
+        parts = list(setting.plan(read_options(HostOptions, values), Context(machine, check=True)))
+        result = Configuration(machine, parts).result(check=True)
+    except ProxmoxError as error:
+        return f"would be refused ({error})"
+    differs = result["changed"] or result["not_in_force"] or any(part.pending for part in parts)
+    return "is not in force, or its file was edited by hand" if differs else ""
 
 
 def leave_out_removed(machine: Machine, found: Found, role: str = "pve_host") -> None:
     """The files of a setting outlast its package, which the role would install again."""
     given = {name.removeprefix(f"{role}_"): value for name, value in found.variables.items()}
-    required = _settings.required_packages(given)
+    required = find_packages(given)
     installed = machine.packages(list(required.values()))
     for name, package in required.items():
         if not installed[package]:
@@ -114,63 +113,6 @@ def _files_with(machine: Machine, patterns: Sequence[str], start: str) -> list[s
         if path.is_file() and not path.is_symlink() and not _NOT_BY_HAND.search(path.name)
         if any(re.match(start, line.strip()) for line in path.read_text(errors="replace").splitlines())
     ]
-
-
-def _read_settings(machine: Machine) -> dict[str, Any]:
-    """What the files say. Those of the collection are read back; Proxmox's own where there is just one."""
-    zone = read_content(machine, "/etc/localtime")
-    servers = [re.sub(r"^server (\S+) iburst$", r"\1", line) for line in _lines(machine, _settings.CHRONY_SOURCES)]
-    options, blacklist = {}, []
-    for line in _lines(machine, kernel_settings.MODPROBE):
-        word, _blank, rest = line.partition(" ")
-        if word == "options":
-            options[rest.partition(" ")[0]] = rest.partition(" ")[2]
-        elif word == "blacklist":
-            blacklist.append(rest)
-    kernel = dict(
-        re.split(r"\s*=\s*", line, maxsplit=1) for line in _lines(machine, kernel_settings.SYSCTL) if "=" in line
-    )
-    swappiness = kernel.pop("vm.swappiness") if kernel.get("vm.swappiness", "").isdecimal() else None
-    arc = dict(re.findall(r"\b(zfs_arc_(?:min|max))=(\d+)", machine.read(kernel_settings.ZFS) or ""))
-    swap = read_content(machine, kernel_settings.SWAP)
-    # without those that Debian has generated
-    initiator = re.search(
-        r"^InitiatorName=(?!iqn\.1993-08\.org\.debian:)(\S+)", machine.read(_settings.INITIATOR) or "", re.M
-    )
-    found = {
-        "timezone": zone.target.partition("/zoneinfo/")[2] if isinstance(zone, Symlink) else "",
-        "ntp_servers": servers,
-        "kernel": kernel_pin.pinned(machine),
-        "cmdline": _command_line(machine),
-        "modules": _lines(machine, kernel_settings.MODULES),
-        "module_options": options,
-        "module_blacklist": blacklist,
-        "sysctl": kernel,
-        "swappiness": int(swappiness) if swappiness else None,
-        "swap": "off" if swap == Symlink("/dev/null") else "",
-        "zfs_arc_max": arc.get("zfs_arc_max"),
-        "zfs_arc_min": arc.get("zfs_arc_min"),
-        "watchdog": _settings.watchdog_module(machine.read(_settings.HA_DEFAULTS) or ""),
-        "unattended_upgrades": "security" if machine.read(_settings.UNATTENDED) else "",
-        "iscsi_initiator": initiator[1] if initiator else "",
-        "multipath_wwids": [line.strip("/") for line in _lines(machine, _settings.MULTIPATH)],
-    }
-    return {name: value for name, value in found.items() if value not in (None, "", [], {})}
-
-
-def _lines(machine: Machine, path: str) -> list[str]:
-    lines = (line.strip() for line in (machine.read(path) or "").splitlines())
-    return [line for line in lines if line and not line.startswith(("#", "//"))]
-
-
-def _command_line(machine: Machine) -> list[str]:
-    if machine.container():
-        return []
-    try:
-        words = boot_loader(machine).parameters
-    except ProxmoxError:
-        return []
-    return [word for word in words if name_of(word) not in _OF_THE_LOADER]
 
 
 def repositories(machine: Machine, about: Mapping[str, Any], found: Found) -> None:

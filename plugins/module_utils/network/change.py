@@ -16,6 +16,7 @@ from ..core import wording
 from ..core.effects import INTERRUPTS, Change, Declared, Part
 from ..core.errors import InputError
 from ..core.findings import Finding
+from ..core.option import as_arguments, read_options
 from ..core.reader import require_reader
 from ..node.interfaces import stack, vlans
 from ..node.interfaces.file import parse
@@ -26,35 +27,27 @@ from .description import Description
 from .in_use import InUse
 from .interfaces import awaited_vrfs, removal
 from .interfaces.checks import check_interfaces
-from .interfaces.options import INTERFACE
 from .interfaces.plan import InterfacesPlan, dropped_options, gather_interfaces, items, lost_options, plan_interfaces
 from .nics import Device, devices, plan_link_files, resolve_matches
 from .node import INTERFACES, NodeNetwork
+from .options import NetworkOptions
 
 if TYPE_CHECKING:
     from ..core.options import Options
     from .transaction import Transaction
 
 LOCK = "/run/baremetal-proxmox-network.lock"
-ARGUMENTS: dict[str, Any] = {
-    "config": {"type": "list", "elements": "dict", "options": INTERFACE, "default": []},
-    "state": {"type": "str", "choices": ["merged", "overridden", "gathered"], "default": "merged"},
-    "confirm_timeout": {"type": "int", "default": 60},
-    "awaited_vrfs": {"type": "list", "elements": "str", "default": []},
-    "variable": {"type": "str", "default": "config"},
-    "host": {"type": "str"},
-}
 
 
 def converge(module: Options) -> dict[str, Any]:
     """The module C(node_network)."""
     require_root()
-    node = NodeNetwork(Machine())
-    if module.params["state"] == "gathered":
+    node, options = NodeNetwork(Machine()), read_options(NetworkOptions, module.params)
+    if options.state == "gathered":
         nics = [device.name for device in devices(node.machine).values() if device.physical]
         gathered, kept = gather_interfaces(node.interfaces(), nics)
         return {"changed": False, "gathered": gathered, "kept": kept}
-    change = NetworkChange(node, module.params)
+    change = NetworkChange(node, options)
     result = change.run(check_mode=module.check_mode)
     for warning in change.warnings:
         module.warn(warning)
@@ -62,20 +55,16 @@ def converge(module: Options) -> dict[str, Any]:
 
 
 class NetworkChange:
-    """C(params) are those of M(baremetal.proxmox.node_network)."""
-
-    def __init__(self, node: NodeNetwork, params: Mapping[str, Any], transaction: Transaction | None = None) -> None:
+    def __init__(self, node: NodeNetwork, options: NetworkOptions, transaction: Transaction | None = None) -> None:
         self.node = node
         self.in_use = InUse(node.machine)
         self._transaction = transaction
-        self.config, self.removed = removal.split(
-            {name: value for name, value in item.items() if value is not None} for item in params["config"] or []
-        )
-        self.overridden = params["state"] == "overridden"
-        self.timeout = params["confirm_timeout"]
-        self.awaited_vrfs = params.get("awaited_vrfs") or ()
-        self.variable = params["variable"]
-        self.host = params["host"] or "this machine"
+        self.config, self.removed = removal.split(map(as_arguments, options.config))
+        self.overridden = options.state == "overridden"
+        self.timeout = options.confirm_timeout
+        self.awaited_vrfs = options.awaited_vrfs
+        self.variable = options.variable
+        self.host = options.host or "this machine"
         self.warnings: list[str] = []
 
     @functools.cached_property

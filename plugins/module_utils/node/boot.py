@@ -31,8 +31,6 @@ REFRESH_ESPS = Command(("proxmox-boot-tool", "refresh"))
 
 # spaces in quotes are part of the parameter (Documentation/admin-guide/kernel-parameters.rst)
 _PARAMETER = re.compile(r'(?:[^\s"]|"[^"]*")+')
-# needs no quoting in any of the files
-_PLAIN = re.compile(r"[^\s\"'\\$`#]+")
 _ASSIGNMENT = re.compile(
     r"(?P<head>\s*(?:export\s+)?(?P<name>GRUB_CMDLINE_LINUX(?:_DEFAULT)?)=)(?P<rest>.*)", re.DOTALL
 )
@@ -55,16 +53,9 @@ class KernelParameters:
     present: Sequence[str] = ()
     absent: Sequence[str] = ()
 
-    def check(self) -> None:
-        """Raises InputError for parameters that a boot loader cannot store, or that are also in C(absent)."""
-        wrong = [word for word in [*self.present, *self.absent] if not _PLAIN.fullmatch(word)]
-        if wrong:
-            raise InputError(
-                "cmdline: expected parameters without spaces, quotes, \\, $, ` or #, found "
-                + ", ".join(map(repr, wrong))
-            )
-        if both := [word for word in self.present if self._unwanted(word)]:
-            raise InputError(f"cmdline: {', '.join(both)} cannot be both set and absent")
+    def list_contradictions(self) -> list[str]:
+        """Return the parameters to set that are also to be removed."""
+        return [word for word in self.present if self._unwanted(word)]
 
     def _unwanted(self, word: str) -> bool:
         return any(word == one or ("=" not in one and name_of(word) == name_of(one)) for one in self.absent)

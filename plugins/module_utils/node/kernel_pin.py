@@ -12,17 +12,17 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
+from ..core import variables
 from ..core.errors import InputError
 from .boot import REFRESH_ESPS
 from .commands import Command
 from .configuration import Context, Refresh, Setting
 from .hardware import firmware
+from .host_setting import HostSetting
 from .machine import Machine
+from .options import LATEST, HostOptions
 
 PIN = "/etc/kernel/proxmox-boot-pin"
-LATEST = "latest"
-VERSION = re.compile(rf"\d+\.\d+\.\d+-\d+(?:-bpo\d+)?-pve|{LATEST}")
-MEANING = f"a kernel such as 6.17.13-2-pve, or {LATEST}"
 _TOOL = ("proxmox-boot-tool", "kernel")
 
 
@@ -42,19 +42,27 @@ def is_package_of(name: str, version: str) -> bool:
     return bool(re.fullmatch(rf"(?:proxmox|pve)-kernel-{re.escape(version)}(?:-signed)?(?::\w+)?", name))
 
 
-def settings(version: str, on: Context) -> Iterable[Setting]:
-    if not VERSION.fullmatch(version):
-        raise InputError(f"kernel: expected {MEANING}, found '{version}'.")
-    machine, pins = on.machine, version != LATEST
-    if pins and not on.check and not machine.lstat(f"/boot/vmlinuz-{version}"):
-        raise InputError(f"kernel: {version} is not in /boot.", hint=f"Install the package {package(version)}.")
-    same = pinned(machine) == (version if pins else None)
-    refresh = [Refresh("kernel-pin", Command((*_TOOL, "pin", version) if pins else (*_TOOL, "unpin")))]
-    refresh += [Refresh("kernel-pin-esps", REFRESH_ESPS)] if firmware.proxmox_boot_uuids(machine) else []
-    waits = pins and not on.container and running(machine) != version
-    yield Setting(
-        "kernel",
-        {PIN: machine.read(PIN) if same else f"{version}\n" if pins else None},
-        refresh=refresh,
-        pending=[f"kernel {version}"] if waits else [],
-    )
+class KernelPin(HostSetting):
+    def plan(self, options: HostOptions, on: Context) -> Iterable[Setting]:
+        version = options.kernel
+        if version is None:
+            return
+        machine, pins = on.machine, version != LATEST
+        if pins and not on.check and not machine.lstat(f"/boot/vmlinuz-{version}"):
+            raise InputError(
+                f"{variables.name('kernel')}: {version} is not in /boot.",
+                hint=f"Install the package {package(version)}.",
+            )
+        same = pinned(machine) == (version if pins else None)
+        refresh = [Refresh("kernel-pin", Command((*_TOOL, "pin", version) if pins else (*_TOOL, "unpin")))]
+        refresh += [Refresh("kernel-pin-esps", REFRESH_ESPS)] if firmware.proxmox_boot_uuids(machine) else []
+        waits = pins and not on.container and running(machine) != version
+        yield Setting(
+            "kernel",
+            {PIN: machine.read(PIN) if same else f"{version}\n" if pins else None},
+            refresh=refresh,
+            pending=[f"kernel {version}"] if waits else [],
+        )
+
+    def gather(self, machine: Machine) -> HostOptions:
+        return HostOptions(kernel=pinned(machine))

@@ -6,21 +6,20 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
 
+from ..core import variables
 from ..core.errors import InputError
 from .configuration import Context, Setting, Symlink, read_content
+from .options import ZONE
 
 ZONES = "/usr/share/zoneinfo"
-# also used by the validation of the inventory
-ZONE = re.compile(r"[A-Za-z0-9_+-]+(/[A-Za-z0-9_+-]+)*")
 
 
 def time_zone(name: str, on: Context) -> Iterable[Setting]:
     """The same files as from timedatectl, which PVE/Systemd.pm calls."""
     if not ZONE.fullmatch(name) or not (on.machine.path(f"{ZONES}/{name}").is_file() or on.early):
-        raise InputError(f"timezone: no time zone '{name}' in {ZONES}.")
+        raise InputError(f"{variables.name('timezone')}: no time zone '{name}' in {ZONES}.")
     path = "/etc/localtime"
     found = read_content(on.machine, path)
     same = isinstance(found, Symlink) and found.target.partition("/zoneinfo/")[2] == name

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -15,67 +15,31 @@ from ..api.connection import Api
 from ..ceph.connection import Ceph
 from ..cluster.attendance import Attendance
 from ..cluster.membership import await_quorum
-from ..core import identifiers, wording
+from ..core import variables, wording
 from ..core.changes import judge
 from ..core.errors import InputError, ProxmoxError
-from ..core.findings import Invalid
+from ..core.option import read_options
 from ..maintenance import expected_votes
 from ..node.machine import Machine
 from ..restores.session import opened
-from ..restores.space import read_mapping
 from ..view.cluster import ClusterView
 from . import fencing
 from .ledger import Ledger
-from .outage import Outage, Request
+from .options import RecoverOptions
+from .outage import Outage
 from .rescue import MOVE, RESTORE
 from .run import Recovery
 
-_NAMES: dict[str, Any] = {"type": "list", "elements": "str", "default": []}
-ARGUMENTS: dict[str, Any] = {
-    "nodes": {"type": "list", "elements": "str", "required": True},
-    "state": {"type": "str", "choices": ["recovered", "rejoining"], "default": "recovered"},
-    "guests": _NAMES,
-    "exclude": _NAMES,
-    "running": _NAMES,
-    "addresses": _NAMES,
-    "ignore_addresses": _NAMES,
-    "surviving_storages": _NAMES,
-    "storages": {"type": "dict", "default": {}},
-    "remove": _NAMES,
-    "workers": {"type": "int", "default": 4},
-    "timeout": {"type": "int", "default": 600},
-}
 
-
-def _read_request(options: Mapping[str, Any], machine: Machine) -> Request:
-    for option in ("nodes", "remove"):
-        for name in options[option]:
-            identifiers.require(option, name, identifiers.NODE, f"a node name ({identifiers.NODE_MEANING})")
-    if not options["nodes"]:
-        raise InputError("nodes: expected the name of at least one node.")
-    if machine.hostname in options["nodes"]:
-        raise InputError(f"nodes: run the module on another node than {machine.hostname}.")
-    is_rejoining = options["state"] == "rejoining"
-    if is_rejoining and options["remove"]:
-        raise InputError("remove: a node that is taken back cannot be removed.")
-    for option in ("workers", "timeout"):
-        if options[option] < 1:
-            raise InputError(f"{option}: expected 1 or more, found {options[option]}.")
-    try:
-        storages = read_mapping(options["storages"])
-    except Invalid as error:
-        raise InputError(f"{error.finding.inside('storages')}.") from None
-    lists: dict[str, Any] = {
-        name: list(dict.fromkeys(options[name])) for name, spec in ARGUMENTS.items() if spec["type"] == "list"
-    }
-    if not is_rejoining:
-        lists["surviving_storages"] = []
-    limits = {name: options[name] for name in ("workers", "timeout")}
-    return Request(**lists, **limits, storages=storages, is_rejoining=is_rejoining)
+def _read_request(module: AnsibleModule, machine: Machine) -> RecoverOptions:
+    request = read_options(RecoverOptions, module.params)
+    if machine.hostname in request.nodes:
+        raise InputError(f"{variables.name('nodes')}: run the module on another node than {machine.hostname}.")
+    return replace(request, nodes=list(dict.fromkeys(request.nodes)), remove=list(dict.fromkeys(request.remove)))
 
 
 def converge(module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
-    request, local = _read_request(module.params, machine), await_quorum(machine, 0)
+    request, local = _read_request(module, machine), await_quorum(machine, 0)
     if not local.listed:
         raise InputError(f"{machine.hostname} is not in a cluster. To restore its guests, use playbooks/restore.yml.")
     attendance = Attendance(machine)
@@ -115,7 +79,7 @@ def converge(module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | Non
         if unfinished and not (module.check_mode or request.is_rejoining):
             hint = "Correct that and run again."
             if unfinished != ledger.unfinished:
-                hint += " To leave a guest down, name it with the option exclude."
+                hint += f" To leave a guest down, name it with {variables.mention('exclude')}."
             raise ProxmoxError("; ".join(unfinished) + ".", hint=hint, unfinished=unfinished, **result)
     return result
 

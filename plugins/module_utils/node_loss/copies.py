@@ -54,7 +54,8 @@ UNKNOWN_REPLICA = Copy(REPLICA, _ANCIENT)
 class Copies:
     def __init__(self, outage: Outage) -> None:
         self._outage, self._view = outage, outage.view
-        self._lost, self._assumed = outage.request.nodes, outage.request.surviving_storages
+        self._lost = outage.request.nodes
+        self._assumed = outage.request.surviving_storages if outage.request.is_rejoining else []
         self._datasets = Datasets(outage.api)
 
     def find(self, guest: Guest, disk: Disk, node: str, doubts: list[str]) -> Copy | None:

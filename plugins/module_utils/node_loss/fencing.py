@@ -12,6 +12,7 @@ from functools import cached_property
 
 from ..ceph.connection import Ceph
 from ..cluster.membership import Membership
+from ..core import variables
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed, missing
 from ..guests.values import get_text
@@ -27,16 +28,18 @@ def check_names(outage: Outage, local: Membership, recorded: set[str], vmids: se
     for node in request.nodes:
         is_known = node in members or node in recorded or outage.machine.lstat(f"/etc/pve/nodes/{node}")
         if not (is_known or node in request.remove or request.is_rejoining):
-            yield Finding("nodes", f"{missing('node', node, members)} in this cluster")
+            yield Finding(variables.name("nodes"), f"{missing('node', node, members)} in this cluster")
     for node in request.remove:
         if node not in request.nodes:
-            yield Finding("remove", f"{node} is not one of the lost nodes ({listed(request.nodes)})")
+            yield Finding(variables.name("remove"), f"{node} is not one of the lost nodes ({listed(request.nodes)})")
         elif outage.view.is_online(node):
             hint = "Leave it out of the removal to keep it. Otherwise, see 'Remove a node' in docs/hardware.md"
-            yield Finding("remove", f"{node} is online", hint)
+            yield Finding(variables.name("remove"), f"{node} is online", hint)
     known = {*vmids, *outage.guests, *(guest.name for guest in outage.guests.values())}
     for option, names in (("guests", request.guests), ("exclude", request.exclude)):
-        yield from (Finding(option, missing("guest", name, known)) for name in names if name not in known)
+        yield from (
+            Finding(variables.name(option), missing("guest", name, known)) for name in names if name not in known
+        )
 
 
 def check_quorum(outage: Outage, local: Membership) -> Iterator[Finding]:
@@ -45,7 +48,7 @@ def check_quorum(outage: Outage, local: Membership) -> Iterator[Finding]:
     gone = outage.request.nodes if outage.request.is_rejoining else outage.request.remove
     if not local.quorate and not (absent and set(absent) <= set(gone)):
         hint = "Start them, or repair the corosync links. If they never return, name all of them"
-        hint += f" in the options nodes and remove: {','.join(absent)}"
+        hint += f" in {variables.mention('nodes')} and {variables.name('remove')}: {','.join(absent)}"
         yield Finding("", f"the cluster has no quorum without {listed(absent) or 'corosync'}", hint)
 
 
@@ -64,7 +67,7 @@ class FencingCheck:
     def check(self) -> Iterator[Finding]:
         if not self._nodes:
             return
-        hint = "If another machine has such an address, list it in the option ignore_addresses"
+        hint = f"If another machine has such an address, list it in {variables.mention('ignore_addresses')}"
         answering = self._of_addresses()
         yield from self._refuse(answering, hint)
         try:

@@ -14,7 +14,7 @@ from ..ceph.connection import Ceph
 from ..cluster import qdevice
 from ..cluster.membership import corosync_status
 from ..control import ha
-from ..core import wording
+from ..core import variables, wording
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
 from ..core.history import recording
@@ -73,7 +73,9 @@ class NodeRemoval:
         guests = self._outage.guests.values()
         titles += [guest.title for guest in guests if guest.node in self._nodes and guest.vmid not in planned]
         if titles:
-            yield Finding("remove", f"{listed(titles)} can still be recovered, and would be lost with the node")
+            yield Finding(
+                variables.name("remove"), f"{listed(titles)} can still be recovered, and would be lost with the node"
+            )
 
     def run(self, stash: ConfigStash) -> None:
         ledger = self._ledger

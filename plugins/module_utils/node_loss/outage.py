@@ -2,13 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the user asks for, and the cluster at one moment of a recovery."""
+"""The cluster at one moment of a recovery."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from functools import cached_property
 
 from ..cluster.membership import read_membership
@@ -18,37 +17,13 @@ from ..lease.record import Record
 from ..view.cluster import ClusterView
 from ..view.ha import HaService
 from ..view.replication import Job
-
-
-@dataclass(frozen=True)
-class Request:
-    """The options of M(baremetal.proxmox.node_recover). C(is_rejoining): the nodes have a new boot disk."""
-
-    nodes: Sequence[str]
-    guests: Collection[str] = ()
-    exclude: Collection[str] = ()
-    running: Collection[str] = ()
-    addresses: Collection[str] = ()
-    ignore_addresses: Collection[str] = ()
-    surviving_storages: Collection[str] = ()
-    storages: Mapping[str, str] = field(default_factory=dict)
-    remove: Collection[str] = ()
-    is_rejoining: bool = False
-    workers: int = 4
-    timeout: int = 600
-
-    def names(self, guest: Guest) -> bool:
-        return guest.vmid in self.guests or guest.name in self.guests
-
-    def selects(self, guest: Guest) -> bool:
-        is_excluded = guest.vmid in self.exclude or guest.name in self.exclude
-        return not is_excluded and (self.names(guest) or not self.guests)
+from .options import RecoverOptions
 
 
 class Outage:
     """C(reviving_storages): those that only work after a repair that a preview does not make."""
 
-    def __init__(self, view: ClusterView, request: Request) -> None:
+    def __init__(self, view: ClusterView, request: RecoverOptions) -> None:
         self.view, self.api, self.machine, self.request = view, view.api, view.machine, request
         self.reviving_storages: set[str] = set()
         self.is_ceph_silent = False

@@ -14,6 +14,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import replace
 from functools import cached_property
 
+from ..core import variables
 from ..core.findings import listed
 from ..guests.config import Section
 from ..guests.devices import Disk
@@ -31,7 +32,9 @@ from .copies import DISK, Copies, Copy, list_data_disks
 from .outage import Outage
 from .rescue import KEEP, MOVE, RESTORE, STAY, Rescue
 
-_NAME_IT = "To go on all the same, list it in the option guests"
+
+def _advise_naming() -> str:
+    return f"To go on all the same, list it in {variables.mention('guests')}"
 
 
 class Planner:
@@ -72,7 +75,7 @@ class Planner:
         chosen = self._choose(guest, config, usable)
         doubts = candidates.list_doubts(chosen)
         if (doubts or chosen.lost) and not self._request.names(guest):
-            remarks = [*doubts, _NAME_IT]
+            remarks = [*doubts, _advise_naming()]
             return Rescue(guest, STAY, guest.node, lost=chosen.lost, remarks=remarks, may_pass=bool(doubts))
         rescue = Rescue(guest, MOVE, chosen.node, chosen.sources, chosen.lost, start, doubts)
         if candidates.choice.backup and chosen.needs_backup:
@@ -176,7 +179,7 @@ class Planner:
         for obstacle in drawbacks:
             if obstacle.is_certain and rescue.start and not self._request.names(rescue.guest):
                 rescue.start, rescue.may_pass = False, True
-                rescue.remarks.append(f"It is not started, because {obstacle.text}. {_NAME_IT}")
+                rescue.remarks.append(f"It is not started, because {obstacle.text}. {_advise_naming()}")
             else:
                 rescue.remarks.append(obstacle.text)
 
@@ -187,6 +190,8 @@ class Planner:
             return
         if self._free_memory[rescue.node] < config.memory and not self._request.names(rescue.guest):
             rescue.start, rescue.may_pass = False, True
-            rescue.remarks.append(f"It is not started, because {rescue.node} has too little free memory. {_NAME_IT}")
+            rescue.remarks.append(
+                f"It is not started, because {rescue.node} has too little free memory. {_advise_naming()}"
+            )
         else:
             self._free_memory[rescue.node] -= config.memory

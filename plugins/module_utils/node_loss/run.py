@@ -29,7 +29,8 @@ from .goal import Goal
 from .ledger import Ledger
 from .moving import Mover
 from .node_removal import NodeRemoval
-from .outage import Outage, Request
+from .options import RecoverOptions
+from .outage import Outage
 from .release import Release
 from .rescue import LEAVE_TO_HA, Rescue
 from .triage import Triage
@@ -41,7 +42,7 @@ class Recovery:
     C(waiting): what stays in the record, and why.
     """
 
-    def __init__(self, api: Api, machine: Machine, request: Request, ledger: Ledger, session: Session) -> None:
+    def __init__(self, api: Api, machine: Machine, request: RecoverOptions, ledger: Ledger, session: Session) -> None:
         self._api, self._machine, self._request = api, machine, request
         self._ledger, self._session = ledger, session
         self._stash = ConfigStash(ledger, session)

@@ -12,13 +12,14 @@ from ..api.connection import Api
 from ..ceph.connection import Ceph
 from ..core.operation import Result
 from ..node.machine import Machine
-from ..node_loss.converge import ARGUMENTS, converge
+from ..node_loss.converge import converge
+from ..node_loss.options import RecoverOptions
 from .on_cluster import OnCluster
 
 
 class NodeRecover(OnCluster):
     module = "node_recover"
-    arguments = ARGUMENTS
+    options = RecoverOptions
 
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
         return converge(module, api, machine, ceph)
@@ -42,40 +43,6 @@ notes:
   - It deletes no volume that existed before, except for cloud-init drives.
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  nodes:
-    description: Names of the lost nodes. Run the module on another node.
-  state:
-    description:
-      - V(rejoining) prepares the return of nodes with a new boot disk, and moves no guest. Until the module runs with
-        V(recovered), HA neither moves guests to these nodes nor starts any there.
-  guests:
-    description:
-      - VMIDs or names of the only guests to bring back. By default, all.
-      - A listed guest also goes on if it loses a volume, if a newer copy is out of reach, if its disks may have changed places
-        since the backup, if its backup may not fit on a thin storage, or if its node lacks a snippet or free memory.
-  exclude:
-    description: VMIDs or names of guests that stay where they are.
-  running:
-    description: VMIDs of guests that count as having run, if the cluster no longer knows.
-  addresses:
-    description: Further addresses of the lost nodes, besides those that corosync uses.
-  ignore_addresses:
-    description: Addresses of the lost nodes or their guests that other machines have now.
-  surviving_storages:
-    description: With O(state=rejoining), the local storages whose volumes RV(guests) assumes to have survived.
-  storages:
-    description: For restores, the new storage for each old one. The key V(*) stands for all others.
-  remove:
-    description:
-      - Those of O(nodes) that never return. They are removed afterwards with their Ceph daemons, as by
-        M(baremetal.proxmox.node_remove). Local storages that only they had are removed from the configuration.
-      - The configuration of a guest without any copy is moved to C(/etc/pve/priv/baremetal-proxmox-lost-guests).
-      - If all nodes that are offline are listed, the others go on even without quorum.
-  workers:
-    description: Number of restores, and of starts, that run on each node at once.
-  timeout:
-    description: Time in seconds to wait for HA to recover its guests, and for replication to a node that is back.
 """
 
     examples = """

@@ -9,16 +9,23 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ..core.operation import Operation, Result
-from ..node.settings import ARGUMENTS, converge
+from ..core.option import read_options
+from ..node.configuration import Configuration, Context
+from ..node.machine import Machine, require_root
+from ..node.options import SettingsOptions
+from ..node.settings import build_settings
 
 
 class NodeSettings(Operation):
     module = "node_settings"
-    arguments = ARGUMENTS
+    options = SettingsOptions
     planned = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        options = read_options(SettingsOptions, module.params)
+        require_root()
+        context = Context(Machine(), module.check_mode)
+        return Configuration(context.machine, build_settings(options.config, context)).result(check=module.check_mode)
 
     documentation = """
 short_description: Manage host settings outside the Proxmox VE API
@@ -32,75 +39,9 @@ description:
 notes:
   - Containers share the kernel of their host, so only files are written there, and kernel parameters are ignored.
   - No packages are installed. Time servers require C(chrony), unattended upgrades C(unattended-upgrades), the iSCSI initiator
-    C(open-iscsi), and multipath C(multipath-tools).
+    C(open-iscsi), and multipath C(multipath-tools). A pinned kernel has to be installed.
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  config:
-    description: The settings. V(null) is the same as not set.
-    suboptions:
-      fqdn:
-        description:
-          - Host name, with the domain if there is one. The part before the first dot is the name of the Proxmox VE node.
-          - C(/etc/hosts) maps it to O(config.address) instead of a loopback or former address, and cloud-init no longer
-            changes it.
-      address:
-        description: IP address of the node, required for O(config.fqdn).
-      timezone:
-        description: Time zone, such as V(Europe/Vienna) or V(UTC).
-      ntp_servers:
-        description:
-          - Time servers for chrony, as addresses or host names. Options of chrony can follow (V(ntp.example.org iburst nts)), and
-            C(pool) can precede.
-          - They replace the servers and pools in C(/etc/chrony/chrony.conf). An empty list changes nothing.
-      kernel:
-        description:
-          - The kernel to boot, such as V(6.17.13-2-pve), even if there are newer ones. It has to be installed.
-          - V(latest) removes the pin.
-        version_added: 0.3.0
-      cmdline:
-        description:
-          - Kernel parameters to set, such as V(intel_iommu=on). Other parameters are kept.
-          - They replace all parameters of the same name, so that V(iommu=pt) replaces C(iommu=soft). List all values of a
-            parameter that occurs several times, such as C(console).
-          - The boot loader is detected. If its command fails, the previous files are restored.
-      cmdline_absent:
-        description: Kernel parameters to remove, with or without a value.
-      modules:
-        description: Kernel modules to load now and at every boot.
-      module_options:
-        description: Options by kernel module, as in modprobe.d(5). A change updates the initramfs.
-      module_blacklist:
-        description: Kernel modules that are not loaded automatically. A change updates the initramfs.
-      sysctl:
-        description: Kernel settings by name. They override all other files.
-      swappiness:
-        description: Value of C(vm.swappiness).
-      swap:
-        description: V(off) disables swap permanently by masking C(swap.target). V(keep) changes nothing.
-      zfs_arc_max:
-        description:
-          - Maximum size of the ZFS cache in bytes, or with a unit as in V(8G). V(0) is the default of ZFS.
-          - Must be above O(config.zfs_arc_min), or ZFS ignores it.
-      zfs_arc_min:
-        description: Minimum size of the ZFS cache, such as V(1G). V(0) is the default of ZFS, 1/32 of the memory.
-      watchdog:
-        description:
-          - Kernel module of the watchdog for HA, such as V(ipmi_watchdog) or V(iTCO_wdt). The default of Proxmox VE is
-            V(softdog).
-          - A change requires a reboot, because an active watchdog must not be stopped.
-      unattended_upgrades:
-        description:
-          - V(security) installs Debian's security updates automatically, but no Proxmox packages, and never reboots.
-          - V(absent) removes this policy.
-      iscsi_initiator:
-        description:
-          - iSCSI initiator name, such as V(iqn.2026-01.org.example:pve1). It has to be unique, and the SAN has to allow it.
-          - A change requires a reboot if the machine is connected to a SAN.
-      multipath_wwids:
-        description:
-          - WWIDs of the LUNs that the machine reaches through several paths. They are added to C(/etc/multipath/wwids).
-          - Other WWIDs in this file are kept. To remove one, run C(multipath -w WWID).
 """
     examples = """
 - name: Set the host name

@@ -20,6 +20,7 @@ from ..core.errors import ProxmoxError
 from ..core.findings import Finding, Invalid, expected
 from ..core.grouping import collecting
 from ..core.history import recording
+from ..core.identifiers import read_storage_mapping
 from ..core.reader import require_reader
 from ..guests.guest import KINDS, Guest
 from ..guests.needs import Needs
@@ -34,7 +35,7 @@ from . import choice, probes
 from .journal import Drill
 from .restorer import Restorer
 from .session import SPARE_VMID, Session, opened
-from .space import Layout, Space, read_mapping
+from .space import Layout, Space
 
 ARGUMENTS: dict[str, Any] = {
     "guests": {
@@ -116,7 +117,7 @@ def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> d
 
 
 def _misuse(options: Mapping[str, Any]) -> Iterator[Finding]:
-    readers = {"storages": read_mapping, "max_age": lambda value: value is None or units.read_age(value)}
+    readers = {"storages": read_storage_mapping, "max_age": lambda value: value is None or units.read_age(value)}
     for name, read in readers.items():
         try:
             read(options[name])
@@ -177,7 +178,7 @@ def _drill(
         backup, saved = choice.choose(catalog, subject.vmid, {**subject.item, "name": subject.name})
         outcome |= {"backup": backup.volume, "time": backup.time, "size": backup.size}
         outcome["left_out"] = [str(one) for one in gaps.left_out(saved)]
-        layout = Layout.of(saved, read_mapping(options["storages"]))
+        layout = Layout.of(saved, read_storage_mapping(options["storages"]))
         layout, boots = replace(layout, moves={}), probes.can_tell(saved, subject.check)
         space = Space(catalog, checked=options["check_space"])
         # the copy gets no network and no devices

@@ -15,6 +15,7 @@ from ..control.power import find_rebalancing
 from ..core import units, wording
 from ..core.effects import DESTROYS, INTERRUPTS
 from ..core.findings import Finding, Invalid, listed, missing
+from ..core.identifiers import read_storage_mapping
 from ..core.lost_node import advice
 from ..guests.guest import KINDS, Guest
 from ..guests.needs import Needs
@@ -30,7 +31,7 @@ from .choice import Item
 from .journal import Entry
 from .replicas import OldReplicas, failing_jobs
 from .restorer import Restorer
-from .space import Layout, Space, read_mapping
+from .space import Layout, Space
 
 # A guest whose backups end this long before those of the others was probably removed on purpose
 STALE = 8 * units.DAY
@@ -123,7 +124,7 @@ class RestorePlan:
 
     def make(self) -> RestorePlan:
         try:
-            self._mapping = read_mapping(self.options["storages"])
+            self._mapping = read_storage_mapping(self.options["storages"])
         except Invalid as error:
             self.findings.append(error.finding.inside("storages"))
             return self

@@ -8,9 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any
 
-from ..core.findings import Finding, Invalid, expected, missing
+from ..core.findings import Finding, Invalid, missing
 from ..guests import storage_types
 from ..guests.guest import KINDS
 from ..guests.volume_id import VolumeId
@@ -18,14 +17,6 @@ from ..resources.backups.catalog import Backup, Catalog
 from ..resources.backups.saved import Saved, Volume
 
 OTHERS = "*"
-
-
-def read_mapping(given: Mapping[Any, Any]) -> dict[str, str]:
-    """Raises Invalid."""
-    for old, new in given.items():
-        if not isinstance(new, str) or not new.strip():
-            raise expected("the name of a storage", new).inside(str(old))
-    return {str(old).strip(): new.strip() for old, new in given.items()}
 
 
 def _is_unlimited(volume: Volume) -> bool:

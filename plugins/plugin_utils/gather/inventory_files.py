@@ -15,7 +15,7 @@ import yaml
 
 from ...module_utils.core.kinds import split_list
 from ...module_utils.gather import resources
-from ...module_utils.node.settings import OF_BACKUP_SERVER
+from ...module_utils.node.options import map_variables
 from ..common.yaml_quotes import choose_quotes
 
 # Variables of the connection, which no host reports
@@ -41,7 +41,7 @@ _REPORTED = {
     "host": re.compile(
         rf"pve_network_interfaces|pve_host_(?!keyring)[a-z_]+|pve_cluster_(?:name|links|votes)|pve_ceph_osds|{_ANY}"
         r"|pbs_server_(?:repository(?:_url)?|interfaces|disks|mounts)|pve_storage_local|pve_ceph_health_accept"
-        rf"|pbs_server_(?:{'|'.join(OF_BACKUP_SERVER)})|pve_base_(?:proxy(?:_exceptions)?|ca_certificates)"
+        rf"|{'|'.join(map_variables('pbs_server').values())}|pve_base_(?:proxy(?:_exceptions)?|ca_certificates)"
         r"|pve_alerts_(?:relay|syslog|watch(?:_interval)?|full_percent|backup_max_age)|pve_security_[a-z_]+"
         r"|pve_cluster_qdevice_address|pve_storage_(?:datasets|iscsi_logins)"
     ),

@@ -40,10 +40,6 @@ PLACES = {
     "container": {"require_backup": "pve_guest_remove_backup_max_age"},
     "guest_drill": {name: f"pve_drill_{name}" for name in ("spare_vmid", "timeout")},
     "guest_restore": {name: f"pve_restore_{name}" for name in ("backup_storage", "spare_vmid", "storages")},
-    "node_recover": {
-        "nodes": "pve_recover_node",
-        **{name: f"pve_recover_{name}" for name in ("exclude", "guests", "remove", "storages", "timeout", "workers")},
-    },
     "vm": {"require_backup": "pve_guest_remove_backup_max_age"},
 }
 # By module, the variable for its list "config". In a plan, a problem begins with the name of the module instead.
@@ -61,10 +57,6 @@ PHRASES = {
     "set quorum: false (pve_upgrade_quorum)": "set pve_upgrade_quorum: false",
     "the option guests, or pve_upgrade_guests in the inventory": "pve_upgrade_guests",
     ", or the option protocol": "",
-    "list it in the option guests": "list it in pve_recover_guests",
-    "with the option exclude": "with pve_recover_exclude",
-    "in the option ignore_addresses": "in pve_recover_ignore_addresses",
-    "in the options nodes and remove": "in pve_recover_node and pve_recover_remove",
     "Set serial to": "Set pve_install_serial to",
 }
 _SWITCH = re.compile(rf"(?<=\b[Ss]et )({'|'.join(SWITCHES)})\b")
@@ -89,11 +81,6 @@ def with_variables(module: str, arguments: Data, answer: Data, step_id: str = ""
         is_finding = line.get("kind") == "problem" or line.get("action") == "pending"
         lines.append(_with_texts(line, by_step.get(line.get("id"), ())) if is_finding else line)
     return {**_with_texts(answer, ()), "planned": lines}
-
-
-def reworded(module: str, text: str) -> str:
-    """For a sentence elsewhere in the result of a module."""
-    return str(_reworded(text, [module]))
 
 
 def _with_texts(values: Data, modules: Collection[str]) -> Data:

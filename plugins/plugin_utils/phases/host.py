@@ -6,11 +6,15 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ...module_utils.core.effects import Change
 from ...module_utils.disks import file_systems
 from ...module_utils.node import networking
-from ...module_utils.node.settings import CONFIG_SPEC, required_packages
+from ...module_utils.node.options import HostOptions, SettingsOptions
+from ...module_utils.node.settings import find_packages
 from ..host.upgrade import upgrade_due
+from ..validation.values import arguments
 from . import debian, ha, own_address
 from .context import Data, Host
 from .debian import PVE
@@ -24,8 +28,6 @@ _MICROCODE = {"GenuineIntel": "intel-microcode", "AuthenticAMD": "amd64-microcod
 _DEFAULT_PACKAGES = ("postfix", "open-iscsi", "chrony")
 _SERVICES = ("pve-cluster", "pvedaemon", "pveproxy", "pvestatd")
 _HA = ("pve-ha-lrm", "pve-ha-crm")
-# Options of node_settings that have a step of their own
-_NAMING = ("fqdn", "address")
 
 
 def _questions(host: Host) -> Data:
@@ -39,9 +41,9 @@ def _questions(host: Host) -> Data:
 PHASE = Phase("host", asks=_questions)
 
 
-def config(host: Host) -> Data:
+def config(host: Host) -> Any:
     """Variables that are not set leave their settings alone."""
-    return dict(host.values.pick(**{name: f"pve_host_{name}" for name in CONFIG_SPEC if name not in _NAMING}))
+    return host.values.fill("pve_host", HostOptions)
 
 
 def _tools(host: Host) -> list[str]:
@@ -50,7 +52,7 @@ def _tools(host: Host) -> list[str]:
     disks = [tool for kind, tool in file_systems.TOOLS.items() if kind in types]
     if any(one.get("state") != "absent" for one in host.values["pve_storage_iscsi_logins"]):
         disks.append("open-iscsi")
-    return list(dict.fromkeys([*required_packages(config(host)).values(), *disks]))
+    return list(dict.fromkeys([*find_packages(config(host)).values(), *disks]))
 
 
 def _microcode(host: Host) -> list[str]:
@@ -238,7 +240,7 @@ def subscribed_repositories(host: Host) -> Work:
 @PHASE.step("node_settings", leaf=True)
 def settings(host: Host) -> Work:
     if given := config(host):
-        yield Call({"config": given}, comparison={"reboots": may_reboot(host)})
+        yield Call(arguments(SettingsOptions, config=given), comparison={"reboots": may_reboot(host)})
 
 
 @PHASE.step("ansible.builtin.apt", leaf=True, checkable=False)

@@ -9,9 +9,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from types import ModuleType
-from typing import Literal, TypeVar
+from typing import Any, Literal, TypeVar
 
+from ...module_utils.core import variables
 from ...module_utils.core.effects import Change
+from ..validation.values import Filled
 from .context import Data, Host
 
 SITE_PLAYBOOK = "playbooks/site.yml"
@@ -36,6 +38,12 @@ class Call:
     @property
     def key(self) -> object:
         return self.on if self.item is None else self.item
+
+    @property
+    def with_variables(self) -> dict[str, Any]:
+        """The options, and the variables that have filled them."""
+        names = self.arguments.variables if isinstance(self.arguments, Filled) else {}
+        return {**self.arguments, variables.KEY: names} if names else dict(self.arguments)
 
 
 class Problem(str):

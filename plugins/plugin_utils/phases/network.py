@@ -7,8 +7,10 @@
 from __future__ import annotations
 
 from dataclasses import asdict, dataclass
+from typing import Any
 
 from ...module_utils.core.effects import Change
+from ...module_utils.network.options import NetworkOptions
 from ..host.findings import foreign_member
 from ..network.pings import Peer, required_pings
 from . import gate, own_address, zone_vrfs
@@ -56,17 +58,23 @@ def _member(host: Host) -> bool:
     return bool(host.node["cluster"]["member"])
 
 
-def config(host: Host, names: Variables) -> list[Data]:
+def config(host: Host, names: Variables) -> list[Any]:
     absent = [{"name": item["name"], "state": "absent"} for item in host.values.absent(names.interfaces)]
     return [*host.values[names.interfaces], *absent]
 
 
 def options(host: Host, names: Variables = OF_NODE) -> Work:
     if items := config(host, names):
-        given = host.values.pick(state=names.state, confirm_timeout="pve_network_confirm_timeout")
-        if names is OF_NODE and (awaited := zone_vrfs.list_awaited(host)):
-            given["awaited_vrfs"] = awaited
-        yield Call({"config": items, **given, "variable": names.interfaces, "host": host.name})
+        given = host.values.fill(
+            "pve_network",
+            NetworkOptions,
+            config=items,
+            state=host.values[names.state],
+            awaited_vrfs=zone_vrfs.list_awaited(host) if names is OF_NODE else [],
+            variable=names.interfaces,
+            host=host.name,
+        )
+        yield Call(given)
 
 
 @PHASE.decision

@@ -7,12 +7,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Literal
 
 from ...module_utils.core.findings import listed, missing
 from ...module_utils.core.lost_node import LOGIN_NEEDS_CLUSTER, advice
 from ...module_utils.core.parsers import read_list
 from ...module_utils.guests.guest import KINDS
 from ...module_utils.node.running_guests import STALE_MAPPINGS, RunningGuest
+from ...module_utils.node_loss.options import RecoverOptions
 from ..cluster.members import has_joined
 from . import gate, members, power, survivors
 from .context import READ, Data, Host
@@ -206,15 +208,19 @@ def _list_addresses(lost: Host) -> Iterator[object]:
             yield from read_list(interface.get("addresses") or ())
 
 
-def _options(host: Host, state: str) -> Data:
+def _options(host: Host, state: Literal["recovered", "rejoining"]) -> Data:
     lost = [host.run.host(name) for name in named(host) if name in host.run.nodes]
     away = [one for one in lost if situations(host).get(one.name) != BACK]
-    names = ("guests", "exclude", "ignore_addresses", "storages", "workers", "timeout")
-    options = host.values.pick(**{name: f"pve_recover_{name}" for name in names})
-    options |= {"nodes": node_names(host), "state": state, "remove": node_names(host, "pve_recover_remove")}
-    options["running"] = [str(guest.vmid) for guest in survivors.guests(host) if guest.item.get("running")]
-    options["addresses"] = sorted({str(address) for one in away for address in _list_addresses(one)})
-    options["surviving_storages"] = sorted({item["name"] for one in lost for item in one.values["pve_storage_local"]})
+    options: Data = host.values.fill(
+        "pve_recover",
+        RecoverOptions,
+        nodes=node_names(host),
+        state=state,
+        remove=node_names(host, "pve_recover_remove"),
+        running=[str(guest.vmid) for guest in survivors.guests(host) if guest.item.get("running")],
+        addresses=sorted({str(address) for one in away for address in _list_addresses(one)}),
+        surviving_storages=sorted({item["name"] for one in lost for item in one.values["pve_storage_local"]}),
+    )
     return options
 
 

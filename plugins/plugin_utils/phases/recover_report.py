@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ...module_utils.core.findings import listed
 from ...module_utils.core.lost_node import advice
 from ...module_utils.node_loss.rescue import FAILED_OVER
-from . import hints, recover_power, removal_edits
+from . import recover_power, removal_edits
 from .context import Data, Host, node_of
 from .model import Call, Note, Problem, Work
 from .recover import (
@@ -35,7 +35,7 @@ _INITIATORS = {
 
 
 def _describe(host: Host, result: Data) -> Iterator[Note]:
-    yield from (Note(hints.reworded("node_recover", f"{guest['text']}.")) for guest in result.get("guests", ()))
+    yield from (Note(f"{guest['text']}.") for guest in result.get("guests", ()))
     for node, volumes in result.get("kept", {}).items():
         yield Note(f"{node} keeps {listed(volumes)}. That data may be newer than what the guests have now.")
     for node in result.get("unnamed", ()):

@@ -6,23 +6,27 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ...module_utils.core.effects import INTERRUPTS, Change
-from ...module_utils.node.settings import OF_BACKUP_SERVER, required_packages
-from .context import Data, Host
+from ...module_utils.node.options import HostOptions, SettingsOptions
+from ...module_utils.node.settings import find_packages
+from ..validation.values import arguments
+from .context import Host
 from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("server_settings", hosts="servers", tags=["backup_server"], title="backup_server")
 
 
-def _config(host: Host) -> Data:
+def _config(host: Host) -> Any:
     """Variables that are not set leave their settings alone."""
-    return host.values.pick(**{name: f"pbs_server_{name}" for name in OF_BACKUP_SERVER})
+    return host.values.fill("pbs_server", HostOptions)
 
 
 def tools(host: Host) -> list[str]:
     """A server that was installed on Debian lacks proxmox-boot-tool."""
     given = _config(host)
-    return [*required_packages(given).values(), *(["proxmox-kernel-helper"] if "kernel" in given else [])]
+    return [*find_packages(given).values(), *(["proxmox-kernel-helper"] if "kernel" in given else [])]
 
 
 def _reasons(host: Host) -> list[str]:
@@ -42,7 +46,7 @@ def reboots(host: Host) -> bool:
 @PHASE.step("node_settings", leaf=True)
 def settings(host: Host) -> Work:
     if given := _config(host):
-        yield Call({"config": given}, comparison={"reboots": host.values["pbs_server_reboot"]})
+        yield Call(arguments(SettingsOptions, config=given), comparison={"reboots": host.values["pbs_server_reboot"]})
 
 
 @PHASE.step("ansible.builtin.command", reads=True)
@@ -62,7 +66,7 @@ def reboot(host: Host) -> Work:
 @PHASE.step("node_settings", part_of="server_settings.settings", checkable=False)
 def again(host: Host) -> Work:
     if reboots(host):
-        yield Call({"config": _config(host)})
+        yield Call(arguments(SettingsOptions, config=_config(host)))
 
 
 @PHASE.step(reads=True)

@@ -181,7 +181,7 @@ def _work(step: Step, host: Host) -> list[Call | Problem | Note | Unknown]:
 
 
 def entry_for(step: Step, call: Call) -> Data:
-    modules = call.arguments["config"] if step.module == "resources" else {step.module: call.arguments}
+    modules = call.arguments["config"] if step.module == "resources" else {step.module: call.with_variables}
     return {"step": step.phase.title or step.phase.name, "id": step.id, "modules": modules, **call.comparison}
 
 

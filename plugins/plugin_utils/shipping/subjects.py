@@ -100,8 +100,8 @@ def _files(modules: Mapping[str, Any]) -> Iterator[str]:
     if "ha" in names:
         names.update(_HA)
         yield _file_of(batch.HA_EXPANSION)
-    for name in names & planned.NAMES:
-        yield f"module_utils.operations.{name}"
+    for name in names & planned.PLACES.keys():
+        yield f"module_utils.{planned.PLACES[name][0]}"
     for name, runner in batch.runners(names).items():
         yield _file_of(batch.DEFINITIONS[name])
         yield type(runner).__module__.partition(".plugins.")[2]

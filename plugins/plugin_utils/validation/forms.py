@@ -18,7 +18,7 @@ from ansible.module_utils.common.validation import check_type_dict
 
 from ...module_utils.core.findings import Invalid
 from ...module_utils.core.parsers import GIB, PEM, read_address, read_bytes, read_keys, read_list, read_mac, tidied
-from ...module_utils.network.interfaces.options import INTERFACE
+from ...module_utils.network.options import INTERFACE
 from ...module_utils.resources.all import RESOURCES
 from ..common import aliases
 from ..guests import keys as guest_keys

@@ -45,6 +45,7 @@ from .rules import (
     install,
     mtus,
     networks,
+    options,
     order,
     passwords,
     relations,
@@ -310,8 +311,9 @@ def preflight(inventory: Inventory) -> Iterator[Finding]:
 RULES = (
     *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES, *passwords.RULES,
     *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES, *relations.RULES, *controller_files.RULES,
-    *sdn.RULES, *firewall.RULES, *traffic.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
-    *guest_pools.RULES, *sync_retention.RULES, *corosync.RULES, *mtus.RULES, *taken_vlans.RULES, *transfer_networks.RULES,
+    *sdn.RULES, *firewall.RULES, *traffic.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *options.RULES,
+    *values.RULES, *guest_pools.RULES, *sync_retention.RULES, *corosync.RULES, *mtus.RULES,
+    *taken_vlans.RULES, *transfer_networks.RULES,
     *file_backups.RULES, *restore.RULES, *accept.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
     *order.RULES, *absent.RULES, *tracking.RULES, *ceph_pools.RULES, design.mistakes,
 )  # fmt: skip

@@ -7,11 +7,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
-from typing import Any
+from typing import Any, ParamSpec
 
 from ansible import template
 from ansible.errors import AnsibleError
@@ -20,6 +20,7 @@ from ansible.parsing.dataloader import DataLoader
 from ...module_utils.core.errors import Refused
 from ...module_utils.core.findings import Finding, Invalid
 from ...module_utils.core.masking import masked
+from ...module_utils.core.option import options_of
 from ...module_utils.core.url_secrets import mask_paths, mask_text
 from ..common.findings import HIDDEN, Place, looks_secret
 from . import presence
@@ -40,12 +41,29 @@ _LARGE = 200
 # As the lookups file and template say it
 _RELATIVE_FILE = re.compile(r"(?:access(?:ing)? the file '|locate file in lookup: |the template file )[^/~]")
 _FROM_INVENTORY = "A relative path starts in the collection, not beside your playbook. Begin it with inventory_dir"
+Given = ParamSpec("Given")
 
 
 class Missing(Refused, KeyError):
     """A required variable is not set."""
 
     __str__ = Exception.__str__
+
+
+class Filled(dict[str, Any]):
+    """The options of a call. C(variables): the one for each option, which the module's messages name."""
+
+    variables: dict[str, str]
+
+
+def arguments(_kind: Callable[Given, object], /, *_none: Given.args, **given: Given.kwargs) -> Any:
+    """Return options of an operation, without those that are C(None). mypy checks them against their dataclass."""
+    found = Filled({name: value for name, value in given.items() if value is not None})
+    found.variables = {}
+    for value in found.values():
+        if isinstance(value, Filled):
+            found.variables |= value.variables
+    return found
 
 
 @dataclass(frozen=True)
@@ -104,7 +122,19 @@ class Values(Mapping[str, Any]):
 
     def pick(self, **variables: str) -> dict[str, Any]:
         """Options of a module from those variables that are set."""
+        if unknown := set(variables.values()) - SPECS.options.keys():
+            raise NameError(f"No role has the variable {', '.join(sorted(unknown))}.")
         return {option: self[name] for option, name in variables.items() if name in self}
+
+    def fill(self, prefix: str, kind: Callable[Given, object], /, *_none: Given.args, **given: Given.kwargs) -> Any:
+        """Return the options of an operation: those that are C(given), and those whose variable has this prefix and is set."""
+        found = arguments(kind, *_none, **given)
+        for name, option in options_of(kind).items():
+            for variable in (one for one in (*option.variables, *option.origins) if one.startswith(prefix)):
+                found.variables[name] = variable
+                if variable in option.variables and name not in given and variable in self:
+                    found[name] = self[variable]
+        return found
 
     def absent(self, name: str) -> list[dict[str, Any]]:
         """Return the items of a list that have C(state: absent)."""

@@ -67,38 +67,42 @@ argument_specs:
         default: merged
         version_added: 0.3.0
         description: V(overridden) also removes the interfaces that are not listed.
-      pbs_server_timezone:
+      pbs_server_timezone:  # generated
+        type: str
+        description: Time zone, such as V(Europe/Vienna) or V(UTC).
+        version_added: 0.3.0
+      pbs_server_ntp_servers:  # generated
+        type: list
+        elements: str
+        description: Time servers for chrony, as addresses or host names. Options of chrony can follow (V(ntp.example.org
+          iburst nts)), and C(pool) can precede. They replace the servers and pools in C(/etc/chrony/chrony.conf). An empty
+          list changes nothing.
+        version_added: 0.3.0
+      pbs_server_kernel:  # generated
         type: str
         version_added: 0.3.0
-        description: Time zone, such as C(Europe/Vienna).
-      pbs_server_ntp_servers:
+        description: The kernel to boot, such as V(6.17.13-2-pve), even if there are newer ones. V(latest) removes the pin.
+      pbs_server_cmdline:  # generated
         type: list
         elements: str
+        description: Kernel parameters to set, such as V(intel_iommu=on). Other parameters are kept. They replace all parameters
+          of the same name, so that V(iommu=pt) replaces C(iommu=soft). List all values of a parameter that occurs several
+          times, such as C(console).
         version_added: 0.3.0
-        description: NTP servers for chrony, optionally followed by chrony options. This list replaces all configured servers.
-      pbs_server_kernel:
-        type: str
-        version_added: 0.3.0
-        description: >-
-          The kernel to boot, such as V(6.17.13-2-pve), even after newer ones are installed. V(latest) removes the pin.
-      pbs_server_cmdline:
+      pbs_server_cmdline_absent:  # generated
         type: list
         elements: str
+        description: Kernel parameters to remove, with or without a value.
         version_added: 0.3.0
-        description: Kernel parameters to set. Each parameter replaces any existing parameter with the same key.
-      pbs_server_cmdline_absent:
-        type: list
-        elements: str
-        version_added: 0.3.0
-        description: Kernel parameters to remove, with or without their value.
-      pbs_server_sysctl:
+      pbs_server_sysctl:  # generated
         type: dict
+        description: Kernel settings by name. They override all other files.
         version_added: 0.3.0
-        description: Kernel settings by name.
-      pbs_server_zfs_arc_max:
+      pbs_server_zfs_arc_max:  # generated
         type: str
+        description: Maximum size of the ZFS cache in bytes, or with a unit as in V(8G). V(0) is the default of ZFS, which
+          ignores a maximum that is not above the minimum.
         version_added: 0.3.0
-        description: Maximum size of the ZFS ARC, in bytes or as C(8G).
       pbs_server_reboot:
         type: bool
         default: false

@@ -67,75 +67,76 @@ argument_specs:
         type: str
         no_log: true
         description: Subscription key of the node.
-      pve_host_timezone:
+      pve_host_timezone:  # generated
         type: str
-        description: Time zone, such as C(Europe/Vienna).
-      pve_host_ntp_servers:
+        description: Time zone, such as V(Europe/Vienna) or V(UTC).
+      pve_host_ntp_servers:  # generated
         type: list
         elements: str
-        description: NTP servers for chrony, optionally followed by chrony options. This list replaces all configured servers.
-      pve_host_kernel:
+        description: Time servers for chrony, as addresses or host names. Options of chrony can follow (V(ntp.example.org
+          iburst nts)), and C(pool) can precede. They replace the servers and pools in C(/etc/chrony/chrony.conf). An empty
+          list changes nothing.
+      pve_host_kernel:  # generated
         type: str
         version_added: 0.3.0
-        description: >-
-          The kernel to boot, such as V(7.0.14-2-pve), even after newer ones are installed. V(latest) removes the pin.
-      pve_host_cmdline:
+        description: The kernel to boot, such as V(6.17.13-2-pve), even if there are newer ones. V(latest) removes the pin.
+      pve_host_cmdline:  # generated
         type: list
         elements: str
-        description: >-
-          Kernel parameters to set, such as C(intel_iommu=on). Each parameter replaces any existing parameter with the same
-          key.
-      pve_host_cmdline_absent:
+        description: Kernel parameters to set, such as V(intel_iommu=on). Other parameters are kept. They replace all parameters
+          of the same name, so that V(iommu=pt) replaces C(iommu=soft). List all values of a parameter that occurs several
+          times, such as C(console).
+      pve_host_cmdline_absent:  # generated
         type: list
         elements: str
-        description: Kernel parameters to remove, with or without their value.
-      pve_host_modules:
+        description: Kernel parameters to remove, with or without a value.
+      pve_host_modules:  # generated
         type: list
         elements: str
         description: Kernel modules to load now and at every boot.
-      pve_host_module_options:
+      pve_host_module_options:  # generated
         type: dict
-        description: Maps each kernel module to its options, written as a single string.
-      pve_host_module_blacklist:
+        description: Options by kernel module, each as one line of modprobe.d(5). A change updates the initramfs.
+      pve_host_module_blacklist:  # generated
         type: list
         elements: str
-        description: Kernel modules to blacklist.
-      pve_host_sysctl:
+        description: Kernel modules that are not loaded automatically. A change updates the initramfs.
+      pve_host_sysctl:  # generated
         type: dict
-        description: Sysctl settings by name.
-      pve_host_swappiness:
+        description: Kernel settings by name. They override all other files.
+      pve_host_swappiness:  # generated
         type: int
         description: Value of C(vm.swappiness).
-      pve_host_swap:
+      pve_host_swap:  # generated
         type: str
         choices: [keep, 'off']
-        description: V(off) disables swap permanently, and V(keep) leaves the swap configuration unchanged.
-      pve_host_zfs_arc_max:
+        description: V(off) disables swap permanently by masking C(swap.target). V(keep) changes nothing.
+      pve_host_zfs_arc_max:  # generated
         type: str
-        description: Maximum size of the ZFS ARC, in bytes or as C(8G).
-      pve_host_zfs_arc_min:
+        description: Maximum size of the ZFS cache in bytes, or with a unit as in V(8G). V(0) is the default of ZFS, which
+          ignores a maximum that is not above the minimum.
+      pve_host_zfs_arc_min:  # generated
         type: str
-        description: Minimum size of the ZFS ARC, in bytes or as C(1G).
-      pve_host_watchdog:
+        description: Minimum size of the ZFS cache, such as V(1G). V(0) is the default of ZFS, 1/32 of the memory.
+      pve_host_watchdog:  # generated
         type: str
-        description: >-
-          Kernel module of the HA watchdog, such as C(ipmi_watchdog). Takes effect after a reboot. If not set, a node keeps
-          its current watchdog, which is C(softdog) on a new installation.
-      pve_host_unattended_upgrades:
+        description: Kernel module of the watchdog for HA, such as V(ipmi_watchdog) or V(iTCO_wdt). The default of Proxmox
+          VE is V(softdog). A change requires a reboot, because an active watchdog must not be stopped.
+      pve_host_unattended_upgrades:  # generated
         type: str
         choices: [absent, security]
-        description: >-
-          V(security) installs Debian security updates automatically. It never upgrades Proxmox packages and never reboots.
-          V(absent) removes the C(unattended-upgrades) package.
-      pve_host_iscsi_initiator:
+        description: V(security) installs Debian's security updates automatically, but no Proxmox packages, and never reboots.
+          V(absent) removes this policy. The role also removes the package C(unattended-upgrades).
+      pve_host_iscsi_initiator:  # generated
         type: str
-        description: >-
-          iSCSI initiator name, such as C(iqn.2026-01.org.example:pve1). Each node needs a unique name, and the SAN must grant
-          access to that name. Defaults to the name that Debian has generated.
-      pve_host_multipath_wwids:
+        description: iSCSI initiator name, such as V(iqn.2026-01.org.example:pve1). It has to be unique, and the SAN has
+          to allow it. Without one, the machine keeps the name that Debian has generated. A change requires a reboot if
+          the machine is connected to a SAN.
+      pve_host_multipath_wwids:  # generated
         type: list
         elements: str
-        description: WWIDs of the SAN LUNs to configure for multipath on this node. Other LUNs are left unchanged.
+        description: WWIDs of the LUNs that the machine reaches through several paths. They are added to C(/etc/multipath/wwids).
+          Other WWIDs in this file are kept. To remove one, run C(multipath -w WWID).
   python:
     short_description: Ensure Python is installed
     description:

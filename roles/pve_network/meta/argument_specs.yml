@@ -17,10 +17,10 @@ argument_specs:
         choices: [merged, overridden]
         default: merged
         description: V(merged) keeps interfaces that are not listed, and V(overridden) removes them.
-      pve_network_confirm_timeout:
+      pve_network_confirm_timeout:  # generated
         type: int
         default: 60
-        description: Seconds after which a node rolls back an unconfirmed change.
+        description: Time limit for the confirmation in seconds. After that, the change is rolled back.
       pve_network_confirm_gateways:
         type: bool
         default: true

@@ -19,19 +19,18 @@ argument_specs:
         default: []
         description: >-
           The same nodes again, as an extra variable. Without this, nothing is changed.
-      pve_recover_guests:
+      pve_recover_guests:  # generated
         type: list
         elements: str
         default: []
-        description: >-
-          VMIDs or names of the only guests to bring back. A listed guest also goes on if it loses a volume, if a newer
-          copy is out of reach, if its backup may not fit, or if its node lacks a snippet or free memory.
-      pve_recover_exclude:
+        description: VMIDs or names of the only guests to bring back. By default, all. A listed guest also goes on if it
+          loses a volume, if a newer copy is out of reach, if its disks may have changed places since the backup, if its
+          backup may not fit on a thin storage, or if its node lacks a snippet or free memory.
+      pve_recover_exclude:  # generated
         type: list
         elements: str
         default: []
-        description: >-
-          VMIDs or names of guests that wait for the repair of their node.
+        description: VMIDs or names of guests that wait for the repair of their node.
       pve_recover_remove:
         type: list
         elements: str
@@ -44,21 +43,20 @@ argument_specs:
         default: []
         description: >-
           Fingerprint of the SSH host key of a newly installed node, as its console shows it.
-      pve_recover_ignore_addresses:
+      pve_recover_ignore_addresses:  # generated
         type: list
         elements: str
         default: []
-        description: >-
-          Addresses of the lost node or its guests that other machines have now.
-      pve_recover_storages:
+        description: Addresses of the lost nodes or their guests that other machines have now.
+      pve_recover_storages:  # generated
         type: dict
         default: {}
-        description: Maps the original storages to the storages to restore to. V(*) matches all other storages.
-      pve_recover_workers:
+        description: For restores, the new storage for each old one. The key V(*) stands for all others.
+      pve_recover_workers:  # generated
         type: int
         default: 4
         description: Number of restores, and of starts, that run on each node at once.
-      pve_recover_timeout:
+      pve_recover_timeout:  # generated
         type: int
         default: 600
         description: Time in seconds to wait for HA to recover its guests, and for replication to a node that is back.

@@ -14,8 +14,8 @@ from ....module_utils.core.findings import Finding
 from ....module_utils.network.interfaces.address_checks import warn_of_empty_prefix
 from ....module_utils.network.interfaces.checks import check_interfaces
 from ....module_utils.network.interfaces.mtu import effective
-from ....module_utils.network.interfaces.options import INTERFACE
 from ....module_utils.network.interfaces.removal import check_removals
+from ....module_utils.network.options import INTERFACE
 from ....module_utils.node.interfaces import stack, terms
 from ...common.findings import Place, listed, missing_reference
 from ...common.ip import address, network, reserved

@@ -13,7 +13,8 @@ from typing import Any
 
 from ....module_utils.ceph.osd import options
 from ....module_utils.core.findings import Finding, did_you_mean
-from ....module_utils.node import ceph_kernel, kernel_pin
+from ....module_utils.node import ceph_kernel
+from ....module_utils.node.options import KERNEL
 from ....module_utils.resources.ceph.flags import KNOWN as FLAGS
 from ....module_utils.resources.ceph.pools import CODING
 from ...ceph import networks as ceph_networks
@@ -357,7 +358,7 @@ def kernel(inventory: Inventory) -> Iterator[Finding]:
     for host in inventory:
         pinned = host.get("pve_host_kernel") or ""
         may_have_new_keys = host.get(MONS) and host.get("pve_ceph_release") not in ("quincy", "reef")
-        if may_have_new_keys and kernel_pin.VERSION.fullmatch(pinned) and ceph_kernel.is_too_old(pinned):
+        if may_have_new_keys and KERNEL.fullmatch(pinned) and ceph_kernel.is_too_old(pinned):
             hint = "Pin 7.0 or later, unless Ceph was created before 19.2.6 or 20.2.4 and keeps its old keys"
             yield host.place("pve_host_kernel").finding(f"{pinned} {ceph_kernel.LIMITATION}", hint, warning=True)
 

@@ -11,10 +11,10 @@ from typing import Any
 
 from ....module_utils.core import units
 from ....module_utils.core.findings import Finding, Invalid, expected
+from ....module_utils.core.identifiers import read_storage_mapping
 from ....module_utils.resources.new_vmids import VMIDS
 from ....module_utils.restores.choice import before
 from ....module_utils.restores.drill import read_check
-from ....module_utils.restores.space import read_mapping
 from ..inventory import Inventory
 
 
@@ -57,7 +57,7 @@ def _consents(words: list[str]) -> None:
 _READERS: dict[str, Callable[[Any], object]] = {
     **dict.fromkeys(("pve_verify_backup_max_age", "pve_verify_drill_max_age"), units.read_age),
     **dict.fromkeys(("pve_guest_remove_backup_max_age", "pve_upgrade_backup_max_age"), units.read_age),
-    **dict.fromkeys(("pve_restore_storages", "pve_drill_storages"), read_mapping),
+    **dict.fromkeys(("pve_restore_storages", "pve_drill_storages"), read_storage_mapping),
     **dict.fromkeys(("pve_restore_spare_vmid", "pve_drill_spare_vmid"), _vmid),
     **dict.fromkeys(("pve_restore_parallel", "pve_drill_parallel", "pve_drill_count", "pve_drill_timeout"), _positive),
     "pve_restore_before": units.read_moment,

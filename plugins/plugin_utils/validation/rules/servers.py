@@ -9,14 +9,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....module_utils.core.findings import Finding
-from ....module_utils.node.settings import OF_BACKUP_SERVER
+from ....module_utils.node.options import map_variables
 from ...backups import storages
 from ..inventory import Inventory
 from .addresses import interface_list
 
 # With the variable that a node has for it
 _OF_NODE = {
-    **{f"pbs_server_{name}": f"pve_host_{name}" for name in OF_BACKUP_SERVER},
+    **{variable: f"pve_host_{name}" for name, variable in map_variables("pbs_server").items()},
     "pbs_server_interfaces": "pve_network_interfaces",
     "pbs_server_iso": "pve_install_iso",
     "pbs_server_dns": "pve_datacenter_node_dns",

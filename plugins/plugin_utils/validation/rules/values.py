@@ -9,13 +9,14 @@ from __future__ import annotations
 import os
 import re
 import zoneinfo
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from ....module_utils.core import identifiers
-from ....module_utils.core.errors import InputError
-from ....module_utils.core.findings import Finding, did_you_mean
+from ....module_utils.core.findings import Finding, Invalid, did_you_mean
+from ....module_utils.core.parsers import read_bytes
 from ....module_utils.network.interfaces.checks import MTU
-from ....module_utils.node import boot, kernel_pin, kernel_settings, settings, time_zones
+from ....module_utils.node import boot
+from ....module_utils.node.options import read_time_zone
 from ...common.ip import address
 from ...report.checks import problem as query_problem
 from ..inventory import Host, Inventory
@@ -28,23 +29,9 @@ _CHECKSUM = re.compile(r"sha(256|384|512):([0-9a-fA-F]{64,128}|(https|file):/\S+
 # Keyrings of Proxmox: the roles know their checksums
 _KEYRING = re.compile(r"\S+/(proxmox-archive-keyring-trixie|proxmox-release-bookworm)\.gpg")
 _CHECK = re.compile(r"[A-Z][A-Z0-9_]+")
-_SYSCTL = re.compile(r"-?[A-Za-z0-9_*][A-Za-z0-9_./*:-]*")
-# lae.proxmox has the values ipmi and none
-_WATCHDOG = re.compile(rf"(?!(ipmi|none)$){kernel_settings.MODULE.pattern}")
 
 # Form of each value, or of each item of a list
 _FORMS: tuple[tuple[str, re.Pattern[str], str], ...] = (
-    ("pve_host_timezone", time_zones.ZONE, "a time zone such as Europe/Vienna"),
-    ("pve_host_watchdog", _WATCHDOG, "the name of a kernel module such as ipmi_watchdog"),
-    ("pve_host_modules", kernel_settings.MODULE, "the name of a kernel module"),
-    ("pve_host_module_blacklist", kernel_settings.MODULE, "the name of a kernel module"),
-    (
-        "pve_host_ntp_servers",
-        kernel_settings.ONE_LINE,
-        "an address or a host name, optionally followed by chrony options",
-    ),
-    ("pve_host_iscsi_initiator", settings.INITIATOR_NAME, "a name such as iqn.2026-01.org.example:pve1"),
-    ("pve_host_multipath_wwids", settings.WWID, "a WWID such as 3600144f028f88a0000005037a95d0001"),
     ("pve_host_packages", _PACKAGE, "a Debian package name"),
     ("pve_host_repository_url", _URL, "a URL"),
     ("pve_host_keyring_url", _URL, "a URL"),
@@ -55,25 +42,15 @@ _FORMS: tuple[tuple[str, re.Pattern[str], str], ...] = (
     ("pve_ceph_repository_url", _URL, "a URL"),
     ("pve_ceph_health_accept", _CHECK, "a health check such as OSDMAP_FLAGS"),
     ("pve_power_ceph_accept", _CHECK, "a health check such as OSD_DOWN"),
-    ("pve_host_kernel", kernel_pin.VERSION, kernel_pin.MEANING),
-    ("pbs_server_kernel", kernel_pin.VERSION, kernel_pin.MEANING),
-    ("pbs_server_timezone", time_zones.ZONE, "a time zone such as Europe/Vienna"),
-    (
-        "pbs_server_ntp_servers",
-        kernel_settings.ONE_LINE,
-        "an address or a host name, optionally followed by chrony options",
-    ),
     ("pbs_server_subscription_key", identifiers.SERVER_SUBSCRIPTION, identifiers.SERVER_SUBSCRIPTION_MEANING),
     ("pve_host_subscription_key", identifiers.SUBSCRIPTION, identifiers.SUBSCRIPTION_MEANING),
 )
-# vm.swappiness: Documentation/admin-guide/sysctl/vm.rst. Times: seconds
+# Seconds
 _RANGES: tuple[tuple[str, int, int | None], ...] = (
     ("pve_read_timeout", 1, None),
     ("pve_power_timeout", 1, None),
-    ("pve_host_swappiness", 0, 200),
     ("pve_host_reboot_timeout", 1, None),
     ("pve_cluster_timeout", 1, None),
-    ("pve_network_confirm_timeout", 1, None),
     ("pve_ceph_timeout", 1, None),
     ("pve_ceph_osds_timeout", 1, None),
     ("pve_ceph_drain_timeout", 1, None),
@@ -129,62 +106,32 @@ def zones(inventory: Inventory) -> Iterator[Finding]:
     known = zoneinfo.available_timezones()
     for host, role in _roles(inventory) if known else ():
         zone = host.get(f"{role}_timezone")
-        if zone and time_zones.ZONE.fullmatch(zone) and zone not in known:
+        if zone and zone not in known and _is_valid(read_time_zone, zone):
             problem = f"no time zone `{zone}` on the controller{did_you_mean(zone, known)}"
             yield host.place(f"{role}_timezone").finding(problem, warning=True)
 
 
-def kernel(inventory: Inventory) -> Iterator[Finding]:
-    """Kernel command line and module options."""
-    for host, role in _roles(inventory):
-        variables = (f"{role}_cmdline", f"{role}_cmdline_absent")
-        present, absent = ([word for word in host.get(name, []) if word is not None] for name in variables)
-        for name, words in zip(variables, (present, absent), strict=True):
-            for word in words:
-                if not _accepted(word):
-                    yield host.place(name).wrong("a single parameter without spaces, quotes, \\, $, ` or #", word)
-        if both := [word for word in present if f"-{word}" in boot.KernelParameters((), absent).difference([word])]:
-            yield host.place(f"{role}_cmdline").finding(f"also in {role}_cmdline_absent: {' '.join(both)}")
-        for name, text in host.get(f"{role}_module_options", {}).items():
-            place = host.place(f"{role}_module_options").inside(name)
-            if not kernel_settings.MODULE.fullmatch(str(name)):
-                yield place.wrong("the name of a kernel module", str(name))
-            if not isinstance(text, (str, int)) or not kernel_settings.ONE_LINE.fullmatch(str(text)):
-                yield place.wrong("module options in one line such as 'ids=10de:1eb8'", text)
-
-
-def _accepted(word: str) -> bool:
+def _is_valid(read: Callable[[str], object], value: str) -> bool:
     try:
-        boot.KernelParameters([word]).check()
-    except InputError:
+        read(value)
+    except Invalid:
         return False
     return True
 
 
-def sysctl(inventory: Inventory) -> Iterator[Finding]:
+def kernel(inventory: Inventory) -> Iterator[Finding]:
     for host, role in _roles(inventory):
-        for name, value in host.get(f"{role}_sysctl", {}).items():
-            place = host.place(f"{role}_sysctl").inside(name)
-            if not _SYSCTL.fullmatch(str(name)):
-                yield place.wrong("a kernel setting such as net.ipv4.ip_forward", str(name))
-            if isinstance(value, (list, dict)) or value is None or "\n" in str(value).strip():
-                yield place.wrong("a number or one line of text", value)
+        present, absent = (list(filter(None, host.get(f"{role}_{name}", []))) for name in ("cmdline", "cmdline_absent"))
+        if both := boot.KernelParameters(present, absent).list_contradictions():
+            yield host.place(f"{role}_cmdline").finding(f"also in {role}_cmdline_absent: {' '.join(both)}")
 
 
 def zfs(inventory: Inventory) -> Iterator[Finding]:
     """ZFS ignores a maximum that is not above the minimum."""
-    for host, role in _roles(inventory):
-        sizes = {}
-        for name in (f"{role}_zfs_arc_min", f"{role}_zfs_arc_max"):
-            if (size := host.get(name)) is None:
-                continue
-            try:
-                sizes[name] = kernel_settings.number_of_bytes(name, size)
-            except InputError:
-                yield host.place(name).wrong("a number of bytes or a size such as 8G", size)
-        if len(sizes) == 2 and 0 < sizes[f"{role}_zfs_arc_max"] <= sizes[f"{role}_zfs_arc_min"]:
-            place = host.place(f"{role}_zfs_arc_max")
-            yield place.wrong(f"more than {role}_zfs_arc_min", host.get(f"{role}_zfs_arc_max"))
+    for host in inventory:
+        least, most = host.get("pve_host_zfs_arc_min"), host.get("pve_host_zfs_arc_max")
+        if _is_valid(read_bytes, least) and _is_valid(read_bytes, most) and 0 < read_bytes(most) <= read_bytes(least):
+            yield host.place("pve_host_zfs_arc_max").wrong("more than pve_host_zfs_arc_min", most)
 
 
 def pings(inventory: Inventory) -> Iterator[Finding]:
@@ -203,4 +150,4 @@ def checks(inventory: Inventory) -> Iterator[Finding]:
                 yield place.inside("query").finding(problem)
 
 
-RULES = (forms, keyrings, ranges, zones, kernel, sysctl, zfs, pings, checks)
+RULES = (forms, keyrings, ranges, zones, kernel, zfs, pings, checks)

@@ -8,8 +8,10 @@ import subprocess
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.option import read_options
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import kernel_pin, service_check
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.configuration import Configuration, Context
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.options import HostOptions
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import Box
 
 OLD = "6.14.8-2-pve"
@@ -22,7 +24,8 @@ def box(tmp_path):
 
 def apply(box, version):
     box.cli.calls = []
-    return Configuration(box, kernel_pin.settings(version, Context(box, check=False))).result(check=False)
+    options = read_options(HostOptions, {"kernel": version})
+    return Configuration(box, kernel_pin.KernelPin().plan(options, Context(box, check=False))).result(check=False)
 
 
 def test_pin_and_unpin(box):

@@ -183,7 +183,7 @@ def test_a_guest_that_waits_is_still_started_later(site):
     ("options", "message"),
     [
         ({"nodes": ["pve4"]}, "nodes: no node `pve4`"),
-        ({"nodes": ["../pve3"]}, "nodes: expected a node name"),
+        ({"nodes": ["../pve3"]}, "nodes[0]: expected a node name"),
         ({"nodes": []}, "nodes: expected the name of at least one node"),
         ({"nodes": ["pve1"]}, "on another node than pve1"),
         ({"guests": ["wik"]}, "guests: no guest `wik` (did you mean `wiki`?)"),

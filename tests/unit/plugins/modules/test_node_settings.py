@@ -10,9 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import settings
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_settings as operation
 from ansible_collections.baremetal.proxmox.plugins.modules import node_settings
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call, FakeCli
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
@@ -21,8 +20,8 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_
 @pytest.fixture
 def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
     found = Machine(tmp_path, FakeCli())
-    monkeypatch.setattr(settings, "Machine", lambda: found)
-    monkeypatch.setattr(settings, "require_root", lambda: None)
+    monkeypatch.setattr(operation, "Machine", lambda: found)
+    monkeypatch.setattr(operation, "require_root", lambda: None)
     for path in ("proc/sys/vm/swappiness", "etc/default/grub", "proc/cmdline"):
         (tmp_path / path).parent.mkdir(parents=True, exist_ok=True)
     (tmp_path / "proc/sys/vm/swappiness").write_text("60\n")
@@ -65,8 +64,3 @@ def test_the_command_line_alone(machine: Machine, monkeypatch: Any) -> None:
     assert (result["changed"], result["files"]) == (True, ["/etc/default/grub"])
     assert result["reboot_required"] == ["kernel command line: iommu=pt -quiet"]
     assert machine.read("/etc/default/grub") == 'GRUB_CMDLINE_LINUX_DEFAULT="iommu=pt"\n'
-
-
-def test_every_setting_that_is_documented_is_made_by_somebody() -> None:
-    documented = yaml.safe_load(node_settings.DOCUMENTATION)["options"]["config"]["suboptions"]
-    assert documented.keys() == settings.CONFIG_SPEC.keys() == settings.OPTIONS

@@ -51,8 +51,14 @@ def test_refused_removal_names_the_variable(module, state):
 
 @pytest.mark.parametrize("option", ["allow_rebuild", "ignore_volumes"])
 def test_consent_is_added_to_its_list(option):
-    assert hints.reworded("vm", f"set {option}: ['7 old']") == f"add to {hints.SWITCHES[option]}: ['7 old']"
-    assert hints.reworded("vm", "set allow_lockout: true") == "set pve_firewall_allow_lockout: true"
+    assert (
+        hints.with_variables("vm", {}, {"msg": f"set {option}: ['7 old']"})["msg"]
+        == f"add to {hints.SWITCHES[option]}: ['7 old']"
+    )
+    assert (
+        hints.with_variables("vm", {}, {"msg": "set allow_lockout: true"})["msg"]
+        == "set pve_firewall_allow_lockout: true"
+    )
 
 
 @pytest.mark.slow

@@ -62,7 +62,7 @@ def test_modules_without_work_are_left_out():
 
 
 def test_each_name_brings_what_the_host_imports_for_it():
-    for name in planned.NAMES:
+    for name in planned.PLACES:
         assert list(subjects._files({name: {}})) == [type(planned.named(name)).__module__.partition(".plugins.")[2]]
     for name, place in batch.DEFINITIONS.items():
         places = (place, batch._imported(place).runner)

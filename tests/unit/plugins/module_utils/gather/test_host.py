@@ -19,6 +19,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.network.node imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import settings
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.configuration import Configuration
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.options import HostOptions, map_variables
 
 from ..cluster.world import Call, conf
 from ..network.test_change import Fake
@@ -70,7 +71,7 @@ def test_settings_are_read_back(host: Host) -> None:
         Call("systemctl try-restart iscsid.service"),
         Call("systemctl reload-or-restart multipathd.service"),
     ]
-    parts = settings.build_settings(SETTINGS, settings.Context(host.machine, check=False))
+    parts = settings.build_settings(HostOptions(**SETTINGS), settings.Context(host.machine, check=False))
     order = [one.command.words for part in parts for one in part.refresh]
     assert len(order) == len(host.cli.expected)
     Configuration(host.machine, parts).result(check=False)
@@ -78,6 +79,16 @@ def test_settings_are_read_back(host: Host) -> None:
     gather_host.settings(host.machine, found)
     assert found.notes == []
     assert found.variables == {f"pve_host_{name}": value for name, value in SETTINGS.items()}
+
+
+def test_each_variable_is_read_back(host: Host) -> None:
+    host.put("/etc/kernel/proxmox-boot-pin", "6.17.13-2-pve\n")
+    host.put("/etc/default/grub", 'GRUB_CMDLINE_LINUX_DEFAULT="quiet iommu=pt"\n')
+    host.put("/etc/modprobe.d/zfs.conf", "options zfs zfs_arc_min=1024\n")
+    others = {"kernel": "6.17.13-2-pve", "cmdline": ["iommu=pt"], "zfs_arc_min": "1024"}
+    found = [setting.gather(host.machine) for setting in settings.SETTINGS]
+    assert {name: getattr(one, name) for one in found for name in others if getattr(one, name)} == others
+    assert map_variables("pve_host").keys() == {*SETTINGS, *others, "cmdline_absent"}
 
 
 def test_a_machine_of_nobodys_says_nothing_but_its_time_zone(host: Host) -> None:

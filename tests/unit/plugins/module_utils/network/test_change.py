@@ -11,9 +11,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors, reader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.option import read_options
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import change as network_change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import guard as network_guard
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import nics, node, transaction
+from ansible_collections.baremetal.proxmox.plugins.module_utils.network.options import NetworkOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.ping import Pinger, Target
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.interfaces import file
@@ -80,7 +82,9 @@ class World:
             "host": "pve1",
             **more,
         }
-        return network_change.NetworkChange(self.node, params, self.transaction).run(check_mode=check_mode)
+        return network_change.NetworkChange(self.node, read_options(NetworkOptions, params), self.transaction).run(
+            check_mode=check_mode
+        )
 
     def findings(self, config: list[dict[str, Any]], **more: Any) -> list[str]:
         with pytest.raises(errors.InputError) as caught:

@@ -10,8 +10,10 @@ import json
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.option import read_options
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.change import NetworkChange
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces.plan import gather_interfaces
+from ansible_collections.baremetal.proxmox.plugins.module_utils.network.options import NetworkOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Hangs, Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.network.test_change import FILE, LINKS, World
 
@@ -48,7 +50,7 @@ def node(root, network, *, running=True, stanzas=STANZAS, sdn=SDN):
 def check(world, entry, state="merged"):
     """Return the lines of the plan that follow the change itself, and the warnings."""
     params = {"config": [entry], "state": state, "confirm_timeout": 60, "variable": "config", "host": "pve1"}
-    change = NetworkChange(world.node, params, world.transaction)
+    change = NetworkChange(world.node, read_options(NetworkOptions, params), world.transaction)
     return [str(one) for one in change.run(check_mode=True).changes[1:]], change.warnings
 
 
@@ -139,7 +141,7 @@ def test_an_address_that_moves_to_a_bridge_is_not_lost(tmp_path, moved, lost):
     world.write("etc/network/interfaces", FILE.replace("manual", static))
     config = [{"name": "ens18", "type": "eth"}, {"name": "vmbr0", "bridge_ports": ["ens18"], **moved}]
     params = {"config": config, "state": "merged", "confirm_timeout": 60, "variable": "config", "host": "pve1"}
-    change = NetworkChange(world.node, params, world.transaction)
+    change = NetworkChange(world.node, read_options(NetworkOptions, params), world.transaction)
     change.run(check_mode=True)
     warning = "pve1: config[ens18]: given as a whole, so it loses {}. List every option that should stay."
     assert change.warnings == [warning.format(option) for option in lost]

@@ -8,9 +8,12 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.option import read_options
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import boot
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.boot import KernelParameters
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.kernel_settings import CommandLine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.options import HostOptions
 
 from ..cluster.world import FakeCli
 
@@ -91,14 +94,15 @@ def test_what_is_missing_and_what_is_too_much() -> None:
 
 @pytest.mark.parametrize("word", ["two words", 'a="b"', "$(reboot)", "a\\b", "`x`", "#", ""])
 def test_words_that_no_boot_loader_could_take(word: str) -> None:
-    with pytest.raises(InputError, match="expected parameters without spaces"):
-        KernelParameters([word]).check()
+    with pytest.raises(InputError, match="expected a single parameter without spaces"):
+        read_options(HostOptions, {"cmdline": [word]})
 
 
 @pytest.mark.parametrize("absent", ["iommu", "iommu=pt"])
 def test_words_that_contradict_each_other(absent: str) -> None:
-    with pytest.raises(InputError, match="iommu=pt cannot be both set and absent"):
-        KernelParameters(["iommu=pt"], [absent]).check()
+    options = HostOptions(cmdline=["iommu=pt", "quiet"], cmdline_absent=[absent])
+    with pytest.raises(InputError, match="cmdline: iommu=pt cannot be both set and absent"):
+        list(CommandLine().plan(options, None))
 
 
 GRUB = {

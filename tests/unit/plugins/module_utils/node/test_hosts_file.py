@@ -8,6 +8,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import settings
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.options import HostOptions
 
 OWN = "127.0.0.1 localhost\n10.2.0.5 oak.example.org oak\n"
 
@@ -33,7 +34,9 @@ def test_former_address_loses_the_names_of_the_node(tmp_path, monkeypatch, line,
     (tmp_path / "etc").mkdir()
     for before in ("127.0.0.1 localhost\n" + line, OWN + line, OWN + left):
         (tmp_path / "etc/hosts").write_text(before)
-        (setting,) = settings.host_name("oak.example.org", "10.2.0.5", SimpleNamespace(machine=machine))
+        (setting,) = settings.HostName().plan(
+            HostOptions(fqdn="oak.example.org", address="10.2.0.5"), SimpleNamespace(machine=machine)
+        )
         assert setting.files["/etc/hosts"] == OWN + left
 
 
@@ -53,6 +56,8 @@ def test_former_address_of_any_ip_version(tmp_path, monkeypatch, address, others
     kept = "".join(f"{one} oak.example.org oak\n" for one in others)
     (tmp_path / "etc").mkdir()
     (tmp_path / "etc/hosts").write_text(f"127.0.0.1 localhost\n{former} oak.example.org oak\n{kept}")
-    (setting,) = settings.host_name("oak.example.org", address, SimpleNamespace(machine=machine))
+    (setting,) = settings.HostName().plan(
+        HostOptions(fqdn="oak.example.org", address=address), SimpleNamespace(machine=machine)
+    )
     assert setting.files["/etc/hosts"] == f"127.0.0.1 localhost\n{own} oak.example.org oak\n{kept}"
     assert not setting.runtime

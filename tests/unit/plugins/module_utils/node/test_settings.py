@@ -12,9 +12,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError, ProxmoxError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.option import read_options
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import settings as node_settings
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.configuration import Configuration
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.options import HostOptions
 
 from ..cluster.world import Call, FakeCli
 
@@ -57,7 +59,9 @@ class Host:
         self.machine.path("/usr/bin/pveversion").unlink()
 
     def settings(self, check: bool, **config: Any) -> dict[str, Any]:
-        parts = node_settings.build_settings(config, node_settings.Context(self.machine, check))
+        parts = node_settings.build_settings(
+            read_options(HostOptions, config), node_settings.Context(self.machine, check)
+        )
         return Configuration(self.machine, parts).result(check=check)
 
     def converge(self, *calls: Call, **config: Any) -> dict[str, Any]:
@@ -114,7 +118,8 @@ def test_a_relative_link_is_as_good(host: Host) -> None:
 def test_no_such_time_zone(host: Host, zone: str) -> None:
     host.put("/usr/share/zoneinfo/Europe/Vienna")
     host.put("/etc/shadow")
-    assert host.refused(timezone=zone).startswith("timezone: no time zone")
+    cause = "no time zone" if zone.startswith("Europe") else "expected a time zone"
+    assert host.refused(timezone=zone).startswith(f"timezone: {cause}")
 
 
 def test_time_servers(host: Host) -> None:
@@ -243,7 +248,7 @@ def test_a_module_that_does_not_exist(host: Host) -> None:
     assert host.refused(modules=["vfio", "vfoi"]) == (
         f"modules: no module vfoi for an installed kernel ({KERNEL}). Nothing was changed."
     )
-    assert "not valid as names of kernel modules: 'a b'" in host.refused(modules=["a b"])
+    assert "expected the name of a kernel module, found 'a b'" in host.refused(modules=["a b"])
     host.bare()
     assert host.settings(True, modules=["vfoi"])["reboot_required"] == []
 
@@ -261,8 +266,8 @@ def test_options_of_modules(host: Host) -> None:
 
 
 def test_options_that_would_be_other_lines(host: Host) -> None:
-    assert "module_options: expected" in host.refused(module_options={"vfio": "a\ninstall b sh"})
-    assert "module_options: expected" in host.refused(module_blacklist=["a b"])
+    assert "module_options.vfio: expected" in host.refused(module_options={"vfio": "a\ninstall b sh"})
+    assert "module_blacklist[0]: expected" in host.refused(module_blacklist=["a b"])
 
 
 def test_sysctl(host: Host) -> None:
@@ -329,7 +334,7 @@ def test_a_limit_that_zfs_would_ignore(host: Host) -> None:
         "zfs_arc_max: 2147483648 bytes is not above zfs_arc_min (2147483648 bytes, by default 1/32 of the memory), so ZFS"
     )
     assert "1073741824 bytes is not above" in host.refused(zfs_arc_max="1G", zfs_arc_min="1G")
-    assert "expected a number of bytes or a size such as 8G, found '8 apples'" in host.refused(zfs_arc_max="8 apples")
+    assert "expected a size such as 8G, found '8 apples'" in host.refused(zfs_arc_max="8 apples")
     host.converge(zfs_arc_max="0")
 
 
@@ -367,7 +372,7 @@ def test_a_watchdog_without_proxmox(host: Host) -> None:
     host.bare()
     assert "watchdog: Proxmox VE is not installed" in host.refused(watchdog="softdog")
     assert host.settings(True, watchdog="ipmi_watchdog")["files"] == ["/etc/default/pve-ha-manager"]
-    assert "watchdog: 'a; b' is not valid" in host.refused(watchdog="a; b")
+    assert "watchdog: expected the name of a kernel module" in host.refused(watchdog="a; b")
 
 
 NAME = "/etc/iscsi/initiatorname.iscsi"
@@ -398,7 +403,7 @@ def test_multipath(host: Host) -> None:
     host.put("/etc/multipath/wwids", "# Valid WWIDs:\n/3600a/\n/3600c/\n")
     host.converge(reload, multipath_wwids=["3600b", "3600a"])
     assert host.text("/etc/multipath/wwids") == "# Valid WWIDs:\n/3600a/\n/3600c/\n/3600b/\n"
-    assert "not valid as WWIDs: '/dev/sda'" in host.refused(multipath_wwids=["/dev/sda"])
+    assert "multipath_wwids[0]: expected a WWID" in host.refused(multipath_wwids=["/dev/sda"])
     host.container()
     host.converge(multipath_wwids=["3600d"])
 
@@ -432,8 +437,11 @@ def test_in_a_container_files_are_all(host: Host) -> None:
 
 
 def test_one_error_for_all_findings(host: Host) -> None:
-    text = host.refused(timezone="Nowhere", watchdog="a b", zfs_arc_max="x", modules=["y"])
-    for problem in ("timezone: no", "watchdog: 'a b' is not valid", "zfs_arc_max: expected", "modules: no"):
+    text = host.refused(watchdog="a b", zfs_arc_max="x")
+    assert text.startswith("2 problems, nothing was changed:\n- zfs_arc_max: expected")
+    assert "watchdog: expected" in text
+    text = host.refused(timezone="Nowhere", modules=["y"])
+    for problem in ("timezone: no", "modules: no"):
         assert problem in text
     assert text.endswith("Nothing was changed.")
 
