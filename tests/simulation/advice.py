@@ -142,7 +142,8 @@ def _suggest_variables(text):
 
 def _settle_doubts(story, text):
     """Return whether the text has doubted a withdrawal, and the inventory now says what is meant."""
-    settings = {name: [] for name in re.findall(r"If it is not, set (\w+) to an empty value", text)}
+    names = re.findall(r"If it is not, set (\w+) to an empty value", text)
+    settings = {name: {} if name.endswith("_options") else [] for name in names}
     if not settings and (handles := re.findall(r"To keep it, (?:add to|set) pve_untracked: (\[.*?\])", text)):
         settings["pve_untracked"] = sorted({handle for one in handles for handle in json.loads(one)})
     if "may have listed that. Give this one a pve_inventory_name" in text:

@@ -75,7 +75,10 @@ class Data:
     def list_volumes(self, place="*", storage="*"):
         volumes = []
         for file, record in self._read(f"{place}/{storage}"):
-            used = self.writes[record["stamp"]].size // 2 if record["stamp"] else 0
+            write = self.writes.get(record["stamp"])
+            # a linked clone shares the blocks of its base until it writes
+            is_linked = write and re.search(rf"base\w*-{write.vmid}-.*/", record["volid"])
+            used = write.size // 2 if write and not is_linked else 0
             volumes.append(Volume(file.parts[-3], record["volid"], used, record["stamp"]))
         return volumes
 

@@ -31,6 +31,9 @@ _PREPARATIONS = (
     "prefer_here",
 )
 
+# So many attempts (attempts/) come before each situation of a story
+_ATTEMPTS = 2
+
 # Before the arrow: what the subject is. If the inventory has no such guest, it gets one.
 SITUATIONS = (
     # consents
@@ -203,6 +206,8 @@ def _list_traits(story, item):
         "shared": all(volume and volume.is_shared for volume in volumes),
         "local": not (state.list_jobs(vmid) or any(volume and volume.is_shared for volume in volumes)),
         "replicated": state.list_jobs(vmid),
+        "running": guest.runs_on,
+        "installed": item.get("image"),
         "ha": vmid in state.managed,
         "picky": "bridge" in item or "vlan" in item,
         "attached": item.get("pool") and "firewall" in item,
@@ -210,7 +215,7 @@ def _list_traits(story, item):
     return {name for name, holds in traits.items() if holds}
 
 
-def _list_subjects(story, needs):
+def list_subjects(story, needs):
     found = []
     for item in story.checkout.variables.get("pve_guests", ()):
         guest = story.state.guests.get(str(item["vmid"]))
@@ -236,7 +241,7 @@ def draw_steps(story, situation):
     """Return the steps of a situation, and choose its subject."""
     needs, _arrow, row = situation.partition("->")
     steps = []
-    if subjects := _list_subjects(story, set(needs.split())):
+    if subjects := list_subjects(story, set(needs.split())):
         story.subject = story.pick(subjects)
     else:
         steps.append(f"edit:add_subject {needs}")
@@ -248,4 +253,6 @@ def draw_steps(story, situation):
 def deal(story, seed):
     """Yield the steps of one situation after the other."""
     for number in itertools.count(seed * _PER_STORY):
-        yield draw_steps(story, _DECK[number % len(_DECK)])
+        steps = draw_steps(story, _DECK[number % len(_DECK)])
+        preparations = 2 if steps[0].startswith("edit:add_subject") else 0
+        yield [*steps[:preparations], *["attempt"] * _ATTEMPTS, *steps[preparations:]]

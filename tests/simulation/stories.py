@@ -12,6 +12,7 @@ from functools import cached_property
 
 from . import (  # noqa: F401 -- some only declare events and obstacles
     advice,
+    attempts,
     backup_obstacles,
     driver,
     faults,
@@ -21,6 +22,7 @@ from . import (  # noqa: F401 -- some only declare events and obstacles
     node_obstacles,
     obstacles,
     others,
+    shortages,
     situations,
 )
 from .actions import Validation
@@ -411,7 +413,8 @@ class Story:
     def draw(self, length):
         """Each story has its own mix of events, so that rare ones meet."""
         weights = {name: event.weight * self.random.choice([0.2, 1, 1, 3]) for name, event in EVENTS.items()}
-        while len(self.events) < length - 1:
+        # an attempt is taken back at once, so it does not take the story any further
+        while sum(line["do"] != "attempt" for line in self.events) < length - 1:
             self._take_step(self._choose(weights))
         self.play({"do": "follow_advice"})
         return self

@@ -208,7 +208,9 @@ def _wire_standin():
     def describe_machine():
         node = WIRING.world.nodes.get(paths.node_name())
         full = {} if WIRING.world.has_free_memory else {"used": memory["total"], "free": 0, "available": 0}
-        return {**machine, "memory": memory | full, "uptime": int(time.time() - node.since) + 1 if node else 1}
+        model = {"model": "Another CPU"} if node and node.has_other_cpu else {}
+        uptime = int(time.time() - node.since) + 1 if node else 1
+        return {**machine, "memory": memory | full, "cpuinfo": machine["cpuinfo"] | model, "uptime": uptime}
 
     nodestat.machine = describe_machine
 

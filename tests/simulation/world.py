@@ -64,6 +64,7 @@ class Node:
     has_update: bool = False
     needs_reboot: bool = False
     has_ssh: bool = True
+    has_other_cpu: bool = False
     quorum_lost: int | None = None
     stopped_services: set = field(default_factory=set)
 

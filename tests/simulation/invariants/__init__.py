@@ -4,11 +4,27 @@ An invariant gets the story and a run, and yields a text for each violation. Tha
 colon. An exception cites the manual.
 """
 
-from . import access, data, declarations, goals, guests, lifecycle, plans, power, previews, recoveries, refusals, runs
+from . import (
+    access,
+    attempts,
+    data,
+    declarations,
+    goals,
+    guests,
+    lifecycle,
+    plans,
+    power,
+    previews,
+    recoveries,
+    refusals,
+    runs,
+    soundness,
+)
 from .table import INVARIANTS
 
 __all__ = [
     "access",
+    "attempts",
     "data",
     "declarations",
     "goals",
@@ -21,6 +37,7 @@ __all__ = [
     "recoveries",
     "refusals",
     "runs",
+    "soundness",
 ]
 
 

@@ -156,6 +156,16 @@ def _job(vmid: str, target: str) -> re.Match[str] | None:
     return re.search(pattern, pvefiles.read("replication.cfg"), re.MULTILINE)
 
 
+def _check_jobs(vmid: str, target: str, *, running: bool) -> None:
+    """prepare in PVE/QemuMigrate.pm"""
+    jobs = [job for name, job in replication._read().ids.items() if name.startswith(f"{vmid}-")]
+    to_target = [job for job in jobs if job["target"] == target]
+    if any("remove_job" in job for job in to_target):
+        raise Failure(f"the replication job of VM {vmid} is marked for removal")
+    if running and jobs and not to_target:
+        raise Failure(f"node '{target}' is not a replication target of the running VM {vmid}")
+
+
 def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disks: bool, storages: str | None) -> None:
     """C(running): whether it has to run on its new node, after a moment for a container."""
     replicating.require_idle(vmid)
@@ -164,6 +174,8 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     if "uid=" in str(guest.current.get("meta")):
         identities.require_support(target)
     job = _job(vmid, target)
+    if of == "qemu":
+        _check_jobs(vmid, target, running=running)
     refusals = _refusals(guest, running, with_disks, bool(job)) if of == "qemu" else []
     refusals += _storage_refusals(of, guest, running and of == "qemu", bool(job), storages)
     if not storages:
