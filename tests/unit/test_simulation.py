@@ -22,7 +22,8 @@ def test_a_seed_gives_its_story_whatever_came_before(tmp_path):
     simulate("--seed=2", "--stories=1", "--length=25", f"--record={files[0]}")
     simulate("--seed=1", "--stories=2", "--length=25", f"--record={files[1]}")
     alone, second = (json.loads(file.read_text())[-1] for file in files)
-    assert (len(alone["events"]), alone["events"]) == (25, second["events"])
+    assert alone["events"] == second["events"]
+    assert sum(line["do"] != "attempt" for line in alone["events"]) == 25
     outcomes = [[(run["code"], run["struck"], run["state"]) for run in story["verdicts"]] for story in (alone, second)]
     assert outcomes[0] == outcomes[1]
 
