@@ -82,9 +82,9 @@ class FirewallResource(Resource):
         if not (guards_nodes or guards_guests):
             return
         before = replace(read(api, on, policy), policy_out=outgoing, policy_forward=forwarded)
-        yield from newly_locked_out(before, self.after(api, before, changes), addresses, ports)
         for change in earlier:
             before = change(before)
+        yield from newly_locked_out(before, self.after(api, before, changes), addresses, ports)
         if guards_nodes:
             yield from check_separation(before, self.after(api, before, changes))
         if guards_guests:

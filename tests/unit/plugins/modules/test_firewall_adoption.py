@@ -45,6 +45,13 @@ def test_lockout_is_still_refused_after_gathering(site):
     assert site.writes == []
 
 
+def test_check_mode_counts_the_way_in_that_the_same_call_opens(site):
+    site.peers = {"198.51.100.7"}
+    management = {"name": "management", "members": [{"cidr": "198.51.100.7"}]}
+    site.converge(options({"pve_firewall_ipsets": [management], "pve_firewall_options": {"enable": True}}))
+    assert "would no longer reach" not in str(site.predicted)
+
+
 LISTS = {
     "cluster": (CLUSTER, "[RULES]", lambda found: found["pve_firewall_rules"]),
     "group": (CLUSTER, "[group web]", lambda found: found["pve_firewall_groups"][0]["rules"]),
