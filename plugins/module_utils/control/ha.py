@@ -89,6 +89,16 @@ def take(api: Api, sid: str) -> None:
     Deadline(_SECONDS).until(f"the HA manager to let go of {sid}", is_forgotten, interval=1)
 
 
+def clear_error(api: Api, sid: str) -> None:
+    """The manager takes no request for a guest in the state error before it has seen it disabled."""
+
+    def list_failed(status: HaStatus) -> list[str]:
+        return [sid] if status.services.get(sid, HaService()).state == "error" else []
+
+    api.put(f"{HA_RESOURCES}/{sid}", state="disabled")
+    await_manager(api, Deadline(_SECONDS), "clear the state error", list_failed)
+
+
 def set_pin(api: Api, pin: Rule, nodes: Collection[str]) -> None:
     if api.client.version[0] < 9:
         api.put(f"/cluster/ha/groups/{pin.name}", nodes=",".join(sorted(nodes)))

@@ -8,9 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from ..api.connection import Api
+from ..control import ha, power, settling
 from ..control.start_order import Start, Starts, group_by_order, start_in_order
 from ..core import wording
 from ..core.changes import judge
@@ -18,6 +20,7 @@ from ..core.errors import ProxmoxError
 from ..core.history import recording
 from ..core.reader import require_reader
 from ..guests import identity
+from ..guests.guest import Guest
 from ..node.machine import Machine
 from ..resources.backups.catalog import reason
 from ..resources.backups.saved import Saved
@@ -154,6 +157,14 @@ def _overwriting(restorer: Restorer, job: Job, entry: Entry) -> dict[str, bool]:
     return {"force": True} if job.replaces else {}
 
 
+def _start_managed_guest(api: Api, guest: Guest) -> bool:
+    """If the HA manager has given up on the guest, the restore is the repair that it waits for."""
+    guest, status = settling.follow(api, guest)
+    if status.ha_state == "error" and not status.has_process:
+        ha.clear_error(api, guest.sid)
+    return power.start(api, guest)
+
+
 def _start(module: Any, session: Session, starts: Mapping[int, bool], predicted: list[Job]) -> None:
     restorer, view = session.restorer, ClusterView(session.restorer.api, session.restorer.machine)
     due = [Start(job.guest, job.saved.config.startup) for job in predicted]
@@ -162,7 +173,8 @@ def _start(module: Any, session: Session, starts: Mapping[int, bool], predicted:
         guest = view.guests.get(str(vmid), session.waiting[vmid].guest)
         config = view.read_settings(guest)
         if not config.is_template and not (module.check_mode and restorer.running(guest)):
-            due.append(Start(replace(guest, name=config.name), config.startup))
+            work = partial(_start_managed_guest, restorer.api, guest) if guest.ha_state else None
+            due.append(Start(replace(guest, name=config.name), config.startup, work=work))
     outcome = Starts([start.guest for group in group_by_order(due) for start in group])
     if not module.check_mode:
         outcome = start_in_order(restorer.api, due)

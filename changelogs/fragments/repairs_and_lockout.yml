@@ -1,0 +1,5 @@
+---
+bugfixes:
+  - A restore starts a guest that is in the HA state ``error``. It used to restore the guest, and then fail at the start.
+  - The plan no longer reports a lockout if the same run enables the firewall and adds the rule or the IP set that lets the
+    controller in.
