@@ -7,8 +7,8 @@ removed_features:
   - Variables - rename ``pve_ha_watchdog`` to ``pve_host_watchdog``. The two could name different modules for one node, and the
     validation accepted that. Playbooks and roles refuse the old name.
   - The deprecated modules ``ceph_info`` and ``kernel_command_line`` are gone, and so is the entry point ``dpkg`` of ``pve_host``.
-    Use ``node.ceph`` of ``node_info``, ``cmdline`` and ``cmdline_absent`` of ``node_settings``, and the module ``packages``, which
-    the playbooks use, too.
+    Use ``node.ceph`` of ``node_info``, ``cmdline`` and ``cmdline_absent`` of ``node_settings``, and the module ``packages``,
+    which the playbooks use, too.
   - Results - replace ``pve_access_tokens_made`` with ``pve_access_result.modules.token``, ``pbs_server_tokens_made`` with
     ``pbs_server_result.modules.pbs_token``, and the AWX artifact ``pve_preflight`` with ``proxmox_preflight``. A run keeps no
     second copy of the secrets of new tokens, and has up to three tasks fewer.

@@ -12,7 +12,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings im
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept import earlier, junit, stages
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import page, plots
 
-from ...filter import test_report
+from .. import test_report
 from .racks import GIB, node, rack, run
 from .test_links import counted
 

@@ -11,7 +11,7 @@ from xml.etree import ElementTree
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept import junit, stages
 
-from ...filter import test_report
+from .. import test_report
 from .racks import rack, run
 from .test_output import rendered
 from .test_steps import step
