@@ -19,7 +19,7 @@ from ..plugin_utils.common.turns import TakesTurns
 from ..plugin_utils.history.actions import Recorded
 from ..plugin_utils.history.steps import RecordsSteps
 from ..plugin_utils.hooks import host_facts
-from ..plugin_utils.phases import hints, tracking
+from ..plugin_utils.phases import consents, hints, tracking
 from ..plugin_utils.phases.context import Data, Run
 from ..plugin_utils.phases.model import Call, Step
 from ..plugin_utils.plan import recheck, tasks
@@ -113,7 +113,7 @@ class ActionModule(RecordsSteps):
             return {"changed": True, **shown} if call.changes else {}
         task = self._task.copy()
         task.action = module
-        task.args = self._with_defaults(task.action, call.with_variables)
+        task.args = self._with_defaults(task.action, consents.with_variables(step.module, call))
         actions = self._shared_loader_obj.action_loader
         usual = "baremetal.proxmox.node_module" if own else "ansible.legacy.normal"
         action = actions.get(

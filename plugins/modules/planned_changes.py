@@ -409,10 +409,10 @@ def _texts(failures: list[errors.ProxmoxError]) -> list[str]:
 
 def _on_node(module: _Module, name: str, options: Mapping[str, Any], *, reboots: bool) -> Iterator[Line]:
     operation, options = operations.named(name), dict(options)
-    variables.adopt(options)
-    view = View(module, batch.checked(name, options, operation.arguments))
-    view.pending = []
-    result = operation.converge(view)
+    with variables.of_call(options):
+        view = View(module, batch.checked(name, options, operation.arguments))
+        view.pending = []
+        result = operation.converge(view)
     module.mismatches += result.get("mismatches", ())
     yield from map(Line, changes_in({"modules": {name: result}}))
     yield from map(_pending, view.pending)

@@ -202,9 +202,9 @@ def test_the_text_of_a_warning_object_is_reworded():
     messages = pytest.importorskip(
         "ansible.module_utils._internal._messages", reason="warnings are strings before 2.19"
     )
-    warning = messages.WarningSummary(event=messages.Event(msg="set allow_lockout: true"))
-    answer = hints.with_variables("firewall_rule", {}, {"warnings": [warning]})
-    assert answer == {"warnings": ["set pve_firewall_allow_lockout: true"]}
+    warning = messages.WarningSummary(event=messages.Event(msg="Set serial to 1"))
+    answer = hints.with_variables("bmc", {}, {"warnings": [warning]})
+    assert answer == {"warnings": ["Set pve_install_serial to 1"]}
 
 
 def test_a_secret_of_one_test_does_not_reach_the_next():

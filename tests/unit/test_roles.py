@@ -35,7 +35,12 @@ def test_phase_that_lists_its_variables_leaves_none_out(phase):
     role, utils = f"pve_{phase}", ROLES.parent / "plugins/plugin_utils"
     own = (utils / f"phases/{phase}.py").read_text()
     files = [*utils.glob("phases/*.py"), *ROLES.glob(f"{role}/tasks/*.yml"), *ROLES.parent.glob("playbooks/*.yml")]
-    named = {word for file in files if file.name != "hints.py" for word in re.findall(r"\w+", file.read_text())}
+    named = {
+        word
+        for file in files
+        if file.name not in ("hints.py", "consents.py")
+        for word in re.findall(r"\w+", file.read_text())
+    }
     named |= {f"{role}_{word}" for word in re.findall(r'"(\w+)"', own)}
     assert {variable for variable, owner in SPECS.roles.items() if owner == role} - named == set()
 

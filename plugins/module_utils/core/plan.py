@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from . import unknown
+from . import unknown, variables
 from .changes import Change, Present, Wanted, lenient, refuse
 from .errors import Refused
 from .findings import Finding, Invalid, did_you_mean, dotted, expected, listed, show
@@ -60,7 +60,9 @@ class Planner:
                     continue
                 if one.opaque(self.resource):
                     problem = f"not listed, but kept, because {_unsupported(one.unknown_names)}"
-                    self.warnings.append(Finding(what, problem, "To remove it, use state deleted", warning=True))
+                    self.warnings.append(
+                        Finding(what, problem, f"To remove it, {variables.advise_deleted()}", warning=True)
+                    )
                 elif reason := self.resource.precious(one.raw) or self._unallowed(one):
                     findings.append(Finding(what, f"not listed and would be removed, but {reason}"))
                 else:
@@ -299,7 +301,7 @@ class Planner:
             raise _refused(item, "", f"{what}: it is built in and cannot be recreated")
         if present.unknown:
             problem = f"{_unsupported(present.unknown_names)}, which would be lost"
-            raise _refused(item, "recreate", problem, "Remove the item with state deleted first")
+            raise _refused(item, "recreate", problem, f"To remove the item first, {variables.advise_deleted()}")
         if reason := self.resource.precious(present.raw):
             lost = {one.option for one in self.resource.fields if one.marker and present.raw.get(one.name)}
             if lost - {option for option, value in item.values.items() if value not in (None, "autogen")}:
@@ -343,7 +345,8 @@ class Planner:
             return None
         if reason := self.resource.explain_stale_consent(one.key, one.raw, self.allow):
             return reason
-        return f"its data would be lost. To remove it, set allow_remove: ['{word}']"
+        advice = variables.advise_consent("allow_remove", word, self.resource.module)
+        return f"its data would be lost. To remove it, {advice}"
 
     def _check_versions(self, item: Wanted, to_set: Mapping[str, Any], label: str | None) -> None:
         subjects: list[tuple[str, Field | Variant]] = [("type", self.resource.variants[label])]

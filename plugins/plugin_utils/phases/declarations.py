@@ -14,8 +14,8 @@ from ...module_utils.resources.tracking.existing import GUESTS, kind_of
 from ...module_utils.resources.tracking.record import mark
 from ..validation.presence import LISTS, PLACEMENT
 from . import alerts, firewall, guest, storage
+from .consents import REMOVALS
 from .context import Data, Host
-from .hints import REMOVALS
 
 _PLACEMENTS = ("ha_group", "ha_rule")
 KINDS = {kind_of(one): one for one in RESOURCES if one.variable in LISTS or one.module in _PLACEMENTS}

@@ -9,38 +9,13 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from ...module_utils.resources import batch
 from .context import Data
 
-# The variable for each option that a hint names as "set OPTION"
-SWITCHES = {
-    "allow_disconnect": "pve_firewall_allow_disconnect",
-    "allow_lockout": "pve_firewall_allow_lockout",
-    "allow_rebuild": "pve_guest_rebuild",
-    "allow_replace": "pve_restore_replace",
-    "apply_pending": "pve_sdn_apply_pending",
-    "ignore_volumes": "pve_guest_ignore_volumes",
-}
-# The variable for allow_remove, by module
-REMOVALS = {
-    "acme_account": "pve_certificate_allow_remove",
-    "ceph_fs": "pve_ceph_filesystems_remove",
-    "ceph_pool": "pve_ceph_pools_remove",
-    "container": "pve_guest_remove",
-    "guest_image": "pve_guest_files_remove",
-    "guest_snippet": "pve_guest_files_remove",
-    "pbs_acme_account": "pbs_server_acme_accounts_remove",
-    "pbs_datastore": "pbs_server_datastores_remove",
-    "pbs_encryption_key": "pbs_server_encryption_keys_remove",
-    "vm": "pve_guest_remove",
-}
 # By module, the variable for each option that a message begins with
 PLACES = {
     "accept_canary": {"spare_vmid": "pve_accept_spare_vmid"},
-    "container": {"require_backup": "pve_guest_remove_backup_max_age"},
     "guest_drill": {name: f"pve_drill_{name}" for name in ("spare_vmid", "timeout")},
     "guest_restore": {name: f"pve_restore_{name}" for name in ("backup_storage", "spare_vmid", "storages")},
-    "vm": {"require_backup": "pve_guest_remove_backup_max_age"},
 }
 # By module, the variable for its list "config". In a plan, a problem begins with the name of the module instead.
 LISTS = {"node_datasets": "pve_storage_datasets", "node_iscsi": "pve_storage_iscsi_logins"}
@@ -52,14 +27,11 @@ PHRASES = {
     "see the option force": "call the module ceph_osd with its option force",
     "remove it with state: absent and osds": "call the module ceph_osd with state: absent and osds",
     "the OSD with state: absent": "the OSD with pve_ceph_osds_remove",
-    "use state deleted": "call its module with state deleted",
-    "the item with state deleted": "the item with its module and state deleted",
     "set quorum: false (pve_upgrade_quorum)": "set pve_upgrade_quorum: false",
     "the option guests, or pve_upgrade_guests in the inventory": "pve_upgrade_guests",
     ", or the option protocol": "",
     "Set serial to": "Set pve_install_serial to",
 }
-_SWITCH = re.compile(rf"(?<=\b[Ss]et )({'|'.join(SWITCHES)})\b")
 _REMOVAL = "set allow_remove:"
 # A list of the inventory may have other consents, which "set" would overwrite
 _CONSENT = re.compile(r"\bset (?=(?:pve|pbs)_\w+: \[(?!\]))")
@@ -102,7 +74,7 @@ def _reworded(message: object, modules: Collection[str]) -> object:
         original = getattr(getattr(message, "event", None), "msg", "")
         reworded = _reworded(original, modules)
         return message if reworded == original else reworded
-    text = _SWITCH.sub(lambda option: SWITCHES[option[0]], message)
+    text = message
     for phrase, replacement in PHRASES.items():
         text = text.replace(phrase, replacement)
     for module in modules:
@@ -114,14 +86,4 @@ def _reworded(message: object, modules: Collection[str]) -> object:
     if "backup_server.datasets" in modules:
         text = text.replace(LISTS["node_datasets"], "pbs_server_datasets")
         text = text.replace("pve_storage_local", "pbs_server_disks")
-    if _REMOVAL in text:
-        text = _with_removals(text, modules)
     return _CONSENT.sub("add to ", text)
-
-
-def _with_removals(text: str, modules: Collection[str]) -> str:
-    """A refusal is of one module. It names a listed item as C(vm[100]), and an unlisted one as C(VM '100')."""
-    for module, runner in batch.runners(REMOVALS.keys() & modules).items():
-        if re.search(rf"(?m)^(- )?({module}\[|{runner.resource.name} ')", text):
-            return text.replace(_REMOVAL, f"set {REMOVALS[module]}:")
-    return text

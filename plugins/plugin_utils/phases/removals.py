@@ -11,8 +11,8 @@ from typing import Any
 
 from ...module_utils.resources.storage import Storage
 from ..validation.presence import LISTS
+from .consents import REMOVALS
 from .context import Data, Host
-from .hints import REMOVALS
 
 
 def added(host: Host, config: Data, modules: Collection[str] | None = None) -> dict[str, Any]:

@@ -15,9 +15,9 @@ from collections.abc import Iterator, Mapping, Sequence
 import yaml
 
 from ...module_utils.resources.tracking.existing import GUESTS
+from ..phases.consents import REMOVALS
 from ..phases.context import Data, Host, Run
 from ..phases.declarations import KINDS, sweeping_state, variable_of
-from ..phases.hints import REMOVALS
 from ..report.undeclared import label, title
 from ..validation.plain_lists import PLAIN_LISTS
 from ..validation.presence import PLACEMENT

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...api.connection import Api
-from ...core import units, wording
+from ...core import units, variables, wording
 from ...core.changes import Change
 from ...core.effects import Declared
 from ...core.errors import ApiError, InputError
@@ -89,7 +89,7 @@ def unsaved(api: Api, kind: str, removals: Sequence[Change], max_age: str) -> It
     try:
         since = time.time() - units.read_age(max_age)
     except Invalid as error:
-        yield error.finding.inside("require_backup")
+        yield error.finding.inside(variables.name("require_backup"))
         return
     catalog = Catalog(ClusterView(api), vmids=[int(one.key) for one in removals])
     for change in removals:

@@ -18,6 +18,7 @@ from typing import Any
 
 from ...ceph import conf, overrides
 from ...ceph.setting_values import describe, normal
+from ...core import variables
 from ...core.changes import refuse
 from ...core.findings import Finding, Invalid, expected, listed
 from ...core.kinds import Kind
@@ -192,7 +193,7 @@ class CephSetting(CephResource):
     def prepare(self, values: Item, present: Item | None) -> Item:
         given = {option: value for option, value in values.items() if value is not None}
         if not given:
-            raise Invalid("value or secret_value required", "To remove the setting, use state deleted")
+            raise Invalid("value or secret_value required", f"To remove the setting, {variables.advise_deleted()}")
         return given
 
     def check(self, item: Item) -> Iterable[Finding]:

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from ipaddress import ip_network
 
+from ...core import variables
 from ...core.findings import Finding, listed
 from . import traffic
 from .gaps import Gap, as_yaml, gaps
@@ -28,7 +29,7 @@ def check_separation(before: Firewall, after: Firewall) -> Iterator[Finding]:
         yield Finding(
             "",
             problem,
-            f"Put {' and '.join(rules)} first in the rules, or set allow_lockout: true",
+            f"Put {' and '.join(rules)} first in the rules, or set {variables.name('allow_lockout')}: true",
             pending=True,
             awaits=OF_NODES,
         )

@@ -13,6 +13,7 @@ from ipaddress import ip_network
 
 from ...api.connection import Api
 from ...ceph import conf as ceph_conf
+from ...core import variables
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding, listed
 from ...view.cluster import ClusterView
@@ -146,6 +147,5 @@ def _finding(need: Need, new: list[Gap], guests: list[str]) -> Finding:
     rules = " and ".join(sorted({as_yaml(need, gap.packet.direction) for gap in new}))
     problem = f"{who} would be cut off, because the firewall of {nodes} would drop {need.feature}{new[0].blocker}"
     # an earlier task may still add the rule
-    return Finding(
-        "", problem, f"Put {rules} first in the rules, or set allow_disconnect: true", pending=True, awaits=OF_NODES
-    )
+    hint = f"Put {rules} first in the rules, or set {variables.name('allow_disconnect')}: true"
+    return Finding("", problem, hint, pending=True, awaits=OF_NODES)

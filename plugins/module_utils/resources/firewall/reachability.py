@@ -23,6 +23,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ...core import variables
 from ...core.findings import Finding, listed
 from ...core.parsers import tidied
 from .rules import MACROS, NAME, Rule, check, shown
@@ -275,4 +276,5 @@ def newly_locked_out(
                 advice = managed if port in MANAGED else f"Accept TCP port {port} with a rule"
                 problem = f"{source} would no longer reach TCP port {port} of {listed(names)}: {reason}"
                 # an earlier task may still open a way in
-                yield Finding("", problem, f"{advice}, or set allow_lockout: true", pending=True, awaits=OF_NODES)
+                hint = f"{advice}, or set {variables.name('allow_lockout')}: true"
+                yield Finding("", problem, hint, pending=True, awaits=OF_NODES)

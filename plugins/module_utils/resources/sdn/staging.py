@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...api.connection import Api
+from ...core import variables
 from ...core.changes import Present, Wanted, lenient, read_present
 from ...core.errors import ApiError, ConnectionLost, InputError, ProxmoxError, Timeout
 from ...core.kinds import option_name
@@ -156,7 +157,7 @@ class Stage:
         if others and not self.allowed:
             raise InputError(
                 f"SDN has pending changes that are not from this run: {'; '.join(map(str, others))}. {done}",
-                hint="Apply or revert them first, or set apply_pending: true.",
+                hint=f"Apply or revert them first, or set {variables.name('apply_pending')}: true.",
             )
 
     # -- applying

@@ -34,14 +34,14 @@ def test_check_mode_announces_it_without_asking_the_host(play, tmp_path):
 
 
 @pytest.mark.slow
-def test_a_hint_of_the_module_names_the_variable(play, tmp_path):
-    answer = {"failed": True, "msg": "VM '7': not listed. To remove it, set allow_remove: ['7 old']"}
+def test_module_is_told_the_variables_for_its_hints(play, tmp_path):
+    answer = {"failed": True, "msg": "refused"}
     python = tmp_path / "python"
-    python.write_text(f"#!/bin/sh\ncat >/dev/null\necho {shlex.quote(json.dumps(answer))}\n")
+    python.write_text(f"#!/bin/sh\ncat >{tmp_path}/sent\necho {shlex.quote(json.dumps(answer))}\n")
     python.chmod(0o755)
     (tmp_path / "hosts").write_text(f"[pve]\npve1 ansible_connection=local ansible_python_interpreter={python}\n")
     (tmp_path / "play.yml").write_text(PLAYBOOK.replace("host.upgrade", "resources.cluster"))
     playbook = os.path.relpath(tmp_path / "play.yml", ROOT / "playbooks")
     run = play(tmp_path / "hosts", "-e", "pve_guest_state=overridden", playbook=playbook)
-    assert "pve_guest_remove" in run.output
-    assert "allow_remove" not in run.output
+    assert "refused" in run.output
+    assert '"vm.allow_remove": "pve_guest_remove"' in (tmp_path / "sent").read_text()

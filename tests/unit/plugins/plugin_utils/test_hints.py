@@ -11,11 +11,13 @@ import re
 from pathlib import Path
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import variables
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Present, Wanted
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.plan import Planner
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hints
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import consents, hints
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.model import Call
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS
 
 PLUGINS = Path(__file__).parents[4] / "plugins"
@@ -30,48 +32,46 @@ def fixture_texts():
     return "\n".join(found)
 
 
+@pytest.fixture(name="from_step")
+def fixture_from_step():
+    with variables.of_call(consents.with_variables("resources", Call())):
+        yield
+
+
 @pytest.mark.parametrize("state", ["overridden", "deleted"])
-@pytest.mark.parametrize("module", hints.REMOVALS)
+@pytest.mark.parametrize("module", consents.REMOVALS)
 def test_refused_removal_names_the_variable(module, state):
     resource = batch.runners([module])[module].resource
     label = next(iter(resource.variants))
     key = "700 old.iso" if resource.scope else "700"
     listed = [Wanted(key, f"{module}[700]", label, {})] if state == "deleted" else []
-    with pytest.raises(Refused, match="set allow_remove") as refusal:
-        Planner(resource, state, lambda: None).plan(
-            listed, {key: Present(key, label, {}, {"name": "old", "applications": []})}
-        )
-    config = {name: {} for name in hints.REMOVALS if name.startswith("pbs") == module.startswith("pbs")}
-    answer = hints.with_variables("resources", {"config": config}, refusal.value.fail_args())
-    line = {"id": "a.b", "kind": "problem", "change": refusal.value.fields["problems"][0]}
-    plan = hints.with_variables("planned_changes", {"steps": [{"id": "a.b", "modules": config}]}, {"planned": [line]})
-    for text in (answer["msg"], answer["problems"][0], plan["planned"][0]["change"]):
-        assert f"add to {hints.REMOVALS[module]}: ['700" in text
+    present = {key: Present(key, label, {}, {"name": "old", "applications": []})}
+    with variables.of_call({}), pytest.raises(Refused, match=r"set allow_remove: \['700"):
+        Planner(resource, state, lambda: None).plan(listed, present)
+    given = consents.with_variables("resources", Call())
+    with variables.of_call(given), pytest.raises(Refused, match=rf"add to {consents.REMOVALS[module]}: \['700"):
+        Planner(resource, state, lambda: None).plan(listed, present)
 
 
-@pytest.mark.parametrize("option", ["allow_rebuild", "ignore_volumes"])
-def test_consent_is_added_to_its_list(option):
-    assert (
-        hints.with_variables("vm", {}, {"msg": f"set {option}: ['7 old']"})["msg"]
-        == f"add to {hints.SWITCHES[option]}: ['7 old']"
-    )
-    assert (
-        hints.with_variables("vm", {}, {"msg": "set allow_lockout: true"})["msg"]
-        == "set pve_firewall_allow_lockout: true"
-    )
+@pytest.mark.usefixtures("from_step")
+def test_comparison_of_an_operation_leaves_the_variables_of_the_resources():
+    with variables.of_call({variables.KEY: {"timeout": "pve_recover_timeout"}}):
+        assert variables.name("timeout") == "pve_recover_timeout"
+    assert variables.name("timeout") == "timeout"
+    assert variables.advise_consent("allow_rebuild", "7 old") == "add to pve_guest_rebuild: ['7 old']"
 
 
 @pytest.mark.slow
 def test_no_hint_is_left_with_a_switch_of_a_module(texts):
     reworded = hints.with_variables("any", {}, {"msg": texts})["msg"]
     # allow_move is a key of a pool, and no step rolls a guest back
-    assert set(re.findall(r"\b[Ss]et (allow_\w+)", reworded)) == {"allow_remove", "allow_move", "allow_rollback"}
+    assert set(re.findall(r"\b[Ss]et (allow_\w+)", reworded)) <= {"allow_remove", "allow_move", "allow_rollback"}
 
 
 def test_the_tables_match_the_modules_and_the_roles(texts):
     assert [phrase for phrase in hints.PHRASES if phrase not in texts] == []
     assert [name for name in hints.PLACES if not (PLUGINS / f"modules/{name}.py").exists()] == []
-    for table in (hints.SWITCHES, hints.REMOVALS, *hints.PLACES.values()):
+    for table in (consents.VARIABLES, *hints.PLACES.values()):
         assert set(table.values()) - SPECS.options.keys() == set()
 
 

@@ -152,7 +152,9 @@ def test_plan_asks_for_the_datasets_of_storages_and_bind_mounts():
 
 @pytest.mark.parametrize("start", ["config", "datasets"])
 def test_refusal_names_the_variables(start):
-    text = hints.reworded("node_datasets", f"{start}[tank/b]: exists. To destroy it, set allow_remove: [tank/b]")
+    text = hints.with_variables(
+        "node_datasets", {}, {"msg": f"{start}[tank/b]: exists. To destroy it, set allow_remove: [tank/b]"}
+    )["msg"]
     assert text == "pve_storage_datasets[tank/b]: exists. To destroy it, add to pve_storage_datasets_remove: [tank/b]"
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ....api.connection import Api
+from ....core import variables
 from ....core.changes import Wanted
 from ....core.findings import Finding
 from ....guests.options import parse_options
@@ -37,7 +38,7 @@ def check_lost_guests(
         else:
             continue
         consent = f"{item.key} {name}".strip()
-        rebuilding = f"give it {suggest_request()}, and set allow_rebuild: ['{consent}']"
+        rebuilding = f"give it {suggest_request()}, and {variables.advise_consent('allow_rebuild', consent)}"
         yield item.key, item.finding("", problem, f"{advise_restoring(item.key)}. To create it empty, {rebuilding}")
 
 

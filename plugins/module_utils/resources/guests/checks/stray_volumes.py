@@ -13,6 +13,7 @@ import contextlib
 from collections.abc import Collection, Iterator
 
 from ....control.volumes import advise_freeing
+from ....core import variables
 from ....core.errors import ConnectionLost
 from ....core.findings import Finding, listed
 from ....guests.guest import CONTAINER, VM
@@ -53,7 +54,7 @@ def check_stray_volumes(plan: GuestPlan, view: ClusterView, ignore_volumes: Coll
         )
         hint = (
             f"To use that data, put {plan.vmid}.conf back into /etc/pve/nodes, see 'Recover a lost configuration' in"
-            f" docs/troubleshooting.md. To create the guest anyway, set ignore_volumes: ['{consent}']"
+            f" docs/troubleshooting.md. To create the guest anyway, {variables.advise_consent('ignore_volumes', consent)}"
         )
         yield plan.refuse("vmid", problem, hint)
     elif elsewhere:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 
 from ....control.volumes import advise_freeing
+from ....core import variables
 from ....core.changes import Present, Wanted
 from ....core.findings import Finding, listed
 from ....guests.guest import BACKUP_LOCK
@@ -36,7 +37,7 @@ def check_old_guest(rebuild: Rebuild, old: Present, allowed: Collection[str], vi
             yield item.finding(OPTION, f"not rebuilt, because {reason}")
         else:
             problem = f"not rebuilt, because {listed(rebuild.volumes) or 'its configuration'} would be lost"
-            yield item.finding(OPTION, problem, f"To rebuild it, set allow_rebuild: ['{consent}']")
+            yield item.finding(OPTION, problem, f"To rebuild it, {variables.advise_consent('allow_rebuild', consent)}")
     if options.protection:
         hint = "First run with protection: false and without rebuild"
         yield item.finding(OPTION, f"the {guest.kind.noun} is protected", hint)
