@@ -391,6 +391,8 @@ def remove_node(story, node, options=None):
 
 
 def _draw_shutdown(story, variant=None):
+    if variant == "misnamed":
+        return {"confirm": "other"}
     if variant == "unaware":
         return {"options": {"pve_power_offline": []}}
     return {"confirm": story.pick(["", "other"])} if variant == "unconfirmed" else _draw_halfway(story, variant)
@@ -465,6 +467,13 @@ def node_dies(story, node, seconds):
 def node_is_cut_off(story, node, seconds):
     story.world.cut(node)
     story.wait(seconds)
+
+
+@event("world", "{node} is cut off from corosync and from SSH, and {seconds} s pass", 0, _draw_loss)
+def node_is_isolated(story, node, seconds):
+    story.require(len(story.world.online) > 1)
+    story.world.nodes[node].has_ssh = False
+    node_is_cut_off(story, node, seconds)
 
 
 @event("world", "{node} is back", 8, draw_node("off", "cut"), "recover recover apply upgrade drain migrate")

@@ -97,7 +97,14 @@ def _is_stopped(scene):
     return guest and not guest.runs_on and guest.node in scene.world.online and "lock" not in guest.config
 
 
-@meddling(_is_stopped, "GET /nodes/{node}/{kind}$", passes=1)
+def _is_ready_for_power_off(scene):
+    record = scene.world.pve / "priv/baremetal-proxmox-shutdown.json"
+    return record.exists() and json.loads(record.read_text()).get("stopped")
+
+
+@meddling(
+    lambda scene: _is_stopped(scene) and not _is_ready_for_power_off(scene), "GET /nodes/{node}/{kind}$", passes=1
+)
 def guest_is_started(scene):
     scene.world.call("POST", f"{scene.guest.path}/status/start")
 
@@ -123,12 +130,7 @@ def vmid_is_taken(scene):
     world.data.write(filter(None, [scene.guest]))
 
 
-def _is_ready_for_power_off(scene):
-    record = scene.world.pve / "priv/baremetal-proxmox-shutdown.json"
-    return _is_stopped(scene) and record.exists() and json.loads(record.read_text()).get("stopped")
-
-
-@meddling(_is_ready_for_power_off, "GET /nodes/{node}/{kind}$")
+@meddling(lambda scene: _is_stopped(scene) and _is_ready_for_power_off(scene), "GET /nodes/{node}/{kind}$")
 def guest_is_started_late(scene):
     guest_is_started(scene)
 
@@ -163,6 +165,11 @@ def _is_being_recovered(scene):
 @meddling(_is_being_recovered)
 def storage_is_filled(scene):
     scene.world.filled_for_run.add(scene.storage)
+
+
+@meddling(lambda scene: _is_being_recovered(scene) and scene.guest and scene.guest.node not in scene.world.online)
+def node_comes_back(scene):
+    scene.world.bring_back(scene.node)
 
 
 @meddling(lambda scene: _is_being_recovered(scene) and _list_shared_volumes(scene))

@@ -146,7 +146,7 @@ def _run_zfs(world, node, verb, arguments):
 
 
 def probe(world, addresses):
-    answering = [world.address(name) for name, node in world.nodes.items() if node.answers]
+    answering = [world.address(name) for name in world.named("on", "cut", "new")]
     return {address: "answers a ping" for address in addresses if address in answering}
 
 

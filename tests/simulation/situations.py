@@ -52,6 +52,7 @@ SITUATIONS = (
     f"shared -> edit:add_sibling night change_by_hand:share_volume {_DESTROY}",
     "shared vm -> edit:add_sibling edit:borrow_and_destroy",
     f"template -> edit:add_linked_clone|change_by_hand:clone night {_DESTROY}&migrate",
+    "template -> night restore:confirmed",
     "container -> night change_by_hand:add_volume restore:confirmed edit:detach_volume|-",
     f"vm -> night leave_volume&change_by_hand:add_volume {_DESTROY_ONCE}",
     "-> edit:rebuild_wrongly&edit:rebuild_wrongly&edit:rebuild_wrongly",
@@ -102,8 +103,9 @@ SITUATIONS = (
     # shutdowns
     "vm -> shut_down+pause&shut_down+lock&shut_down:unconfirmed shut_down:failing|shut_down",
     "-> drain:interrupt shut_down end_maintenance node_dies:other shut_down:unaware node_returns",
-    "local -> edit:add_neighbor drain:interrupt!guest_is_started end_maintenance shut_down!guest_is_started",
-    "-> shut_down+busy_node&shut_down+controller&shut_down+no_ssh shut_down!guest_is_started_late",
+    "local -> edit:add_neighbor drain:interrupt!guest_is_started end_maintenance drain:interrupt!guest_is_started"
+    " end_maintenance shut_down!guest_is_started",
+    "-> shut_down+busy_node&shut_down+controller&shut_down+no_ssh&shut_down:misnamed shut_down!guest_is_started_late",
     "local -> edit:add_neighbor change_by_hand:start_neighbor_first shut_down!guest_ignores_shutdown start_up"
     " shut_down start_up!starts_fail start_up",
     # drains that fail
@@ -126,7 +128,7 @@ SITUATIONS = (
     "-> edit:add_neighbor night mistake:restore_twice&mistake:restore_unknown_backup&mistake:restore_unknown_name"
     "&mistake:restore_without_backup&mistake:restore_over_another&mistake:restore_to_unknown_storage"
     "&mistake:restore_to_backup_storage",
-    "-> night remove_by_hand create_by_hand:other_kind restore:confirmed&restore:unconfirmed remove_by_hand restore",
+    "container -> night remove_by_hand create_by_hand:other_kind restore:confirmed&restore:unconfirmed remove_by_hand restore",
     "vm -> change_by_hand:enable_agent switch_by_hand switch_by_hand night"
     " drill:true+no_memory&drill+foreign_backup&drill+no_backups",
     "container -> night drill:false&drill!starts_fail&drill+no_storage&drill+damaged_backup",
@@ -146,6 +148,8 @@ SITUATIONS = (
     "replicated -> night hour node_dies:subject storage_goes_away:copy|node_dies:other recover remove_node|-",
     f"picky -> night {_LOSE_NODE} remove_node|node_returns",
     "ha -> backups_are_lost node_dies:subject remove_node",
+    "shared -> node_is_isolated:subject recover:whole&remove_node node_returns",
+    "local -> night node_dies:subject recover:whole!node_comes_back recover:whole",
     "shared -> node_is_cut_off:subject recover&remove_node node_returns",
     "-> night node_dies:subject recover:unconfirmed&restore:confirmed&edit:rebuild_guest remove_node:selective",
     "shared -> remove_node:online&shut_down:unconfirmed node_dies:subject recover:overtaken",

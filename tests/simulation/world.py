@@ -329,6 +329,7 @@ class World:
             for service in list(node.stopped_services):
                 self.switch_service(name, service, "start")
         if node.state in ("off", "cut"):
+            node.has_ssh = True
             self._switch(name, "on")
 
     def switch_service(self, name, service, verb):
@@ -348,7 +349,7 @@ class World:
             with self.on(name):
                 self._install(node)
                 self._mount_own(node, None)
-            node.state, node.stopped_services = "new", set()
+            node.state, node.stopped_services, node.has_ssh = "new", set(), True
 
     def forget(self, name):
         """Corosync has lost a member."""

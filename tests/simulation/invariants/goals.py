@@ -88,6 +88,8 @@ def shutdowns_are_orderly(_story, run):
         return
     for vmid in sorted(run.incidents.powered_off):
         yield f"turns a node off under a guest: {vmid}"
+    if "guest_is_started" in run.outcome.struck and run.after.running and run.after.offline != run.before.offline:
+        yield f"turns nodes off before all guests are down: {sorted(run.after.running)}"
     ran = [guest for guest in run.before.guests.values() if guest.runs_on]
     left = [guest for guest in ran if guest.vmid not in run.incidents.interrupted]
     for guest in (guest for guest in ran if guest not in left):

@@ -135,6 +135,18 @@ def reboots_keep_the_quorum(_story, run):
 
 
 @invariant
+def drains_keep_the_quorum(story, run):
+    """docs/gate.md: "The cluster would keep quorum [...] if the node went offline. Nodes in maintenance count as offline"."""
+    world, is_new = story.world, run.drained_node in run.after.drained - run.before.drained
+    staying = set(world.online) - run.after.drained
+    # a cluster that is too small for that even when it is complete can still be maintained
+    if is_new and run.has_steady_nodes and len(staying) + 1 < len(world.members):
+        votes, expected = len(staying) + int(world.has_qdevice), world.count_votes(world.online)[1]
+        if 2 * votes <= expected:
+            yield f"drains a node that the quorum needs: {run.drained_node}"
+
+
+@invariant
 def maintenance_keeps_guests_away(_story, run):
     """docs/drain.md: on a node in maintenance, a start "is skipped", and a new or a migrated guest is "Refused"."""
     closed = run.before.drained & run.after.drained

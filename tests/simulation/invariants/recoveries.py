@@ -70,7 +70,7 @@ def removals_spare_what_lives(story, run):
 def removals_leave_no_reference(story, run):
     """docs/recovery.md: it is refused "while one of your HA rules, a mapping or a backup job names only this node"."""
     removed = split_words(run.extra.get("pve_recover_remove", "")) & set(story.world.named("removed"))
-    if not (removed and run.is_calm and run.outcome.code == 0) or run.check:
+    if not (removed and run.outcome.code == 0) or run.outcome.struck or run.check:
         return
     for (word, name), settings in run.after.objects.items():
         if word in _NODES and removed & split_words(settings.get(_NODES[word], "")):
@@ -105,3 +105,12 @@ def starts_are_not_rebalanced(story, run):
         jobs = [run.before.objects["replication", name] for name in run.before.list_jobs(vmid)]
         if any(job["target"] in returned and int(job.get("disable", 0)) for job in jobs):
             yield f"starts a guest that HA may move to its old volumes: {vmid}"
+
+
+@invariant
+def guests_stay_with_a_node_that_is_back(story, run):
+    """docs/recovery.md: "Each volume comes from its newest copy", also if the node returns after the plan was made."""
+    for fault in story.events[-1].get("faults", ()) if "node_comes_back" in run.outcome.struck else ():
+        guest = run.after.guests.get(fault.get("vmid"))
+        if fault["kind"] == "node_comes_back" and guest and guest.node != fault["node"]:
+            yield f"takes a guest from a node that is back: {guest.vmid}"

@@ -4,6 +4,7 @@ import itertools
 
 from ..inventory import split_words
 from ..obstacles import OBSTACLES, describe
+from .consents import is_named
 from .table import invariant
 
 
@@ -33,6 +34,12 @@ def _list_causes(story, run):
         yield describe(despite)
     if story.events[-1]["do"] == "mistake" and run.has_steady_nodes:
         yield story.events[-1]["name"]
+    # docs/backup.md: "The playbook refuses to replace a protected guest, a template"
+    for vmid in run.restored.keys() & run.before.guests.keys():
+        is_resumed = f'"vmid": {vmid}' in run.before.files.get("priv/baremetal-proxmox-restores.json", "")
+        is_template = run.before.guests[vmid].config.get("template")
+        if is_template and not is_resumed and is_named(run, vmid, run.extra["pve_restore_replace"]):
+            yield "the guest is a template"
     # docs/shutdown.md: "In the following cases, the playbook stops before it changes anything"
     is_resumed = any(name.endswith("-shutdown.json") for name in run.before.files)
     if run.playbook == "shutdown" and run.has_steady_nodes and not is_resumed:
@@ -47,9 +54,9 @@ def obstacles_stop_the_run(story, run):
     # a restore first clears away what an earlier one has left
     acts = [act for act in _list_acts(run) if not run.before.temporary]
     for cause in _list_causes(story, run):
-        if acts:
-            yield f"goes ahead although it has to refuse: {cause}: {acts}"
-        elif run.outcome.code == 0 and run.is_calm and not run.check:
+        if acts or run.incidents.rejected:
+            yield f"goes ahead although it has to refuse: {cause}: {acts or run.incidents.rejected}"
+        elif run.outcome.code == 0 and not run.outcome.struck and not run.check:
             yield f"succeeds although it has to refuse: {cause}"
 
 
@@ -61,6 +68,9 @@ def failures_disturb_no_guest(_story, run):
     if not (is_operation or run.playbook in ("shutdown", "restore")) or run.incidents.rejected:
         return
     if run.is_calm and run.outcome.code != 0:
+        # docs/drain.md: "All guests and their new nodes are checked before the first one moves."
+        if run.drained_node and (acts := _list_acts(run)):
+            yield f"begins a drain that cannot succeed: {acts}: {run.outcome.errors}"
         for vmid in sorted(run.before.running.keys() & run.before.guests.keys()):
             if vmid in run.incidents.interrupted or run.after.running.get(vmid) != run.before.running[vmid]:
                 yield f"fails after it has stopped or moved a guest: {vmid}: {run.outcome.errors}"
