@@ -6,6 +6,7 @@ import time
 
 from .clock import CLOCK
 from .obstacles import obstacle
+from .world import STORAGES
 
 _UUID = r"(?<=uuid=)[0-9a-f]{8}"
 _END_OF_MAC = r"(?<=:)[0-9A-F]{2}:[0-9A-F]{2}(?=,|$)"
@@ -57,21 +58,19 @@ def damaged_backup(story, guest):
     story.world.damaged_backups.clear()
 
 
-def _take_away(story, place):
-    story.world.away[place] = CLOCK.now + 10**6
+def _take_away(story, storages):
+    story.world.away |= {(None, storage): CLOCK.now + 10**6 for storage in storages}
     story.world.rounds(1)
     yield
-    del story.world.away[place]
+    story.world.away.clear()
 
 
 @obstacle("the storage of the backups is away", "restore drill")
 def no_backups(story, _guest):
-    yield from _take_away(story, (None, "backup"))
+    yield from _take_away(story, ["backup"])
 
 
-@obstacle("a storage of {vmid} is away", "restore drill")
+@obstacle("all storages for the volumes of {vmid} are away", "restore drill")
 def no_storage(story, guest):
     _find_latest(story, guest)
-    story.require(guest.volumes)
-    first = guest.volumes.get("rootfs") or guest.volumes[min(guest.volumes)]
-    yield from _take_away(story, (None, first.partition(":")[0]))
+    yield from _take_away(story, STORAGES.keys() - {"backup"})
