@@ -13,6 +13,7 @@ from ..plugin_utils.common import login
 from ..plugin_utils.common.untrusted_results import WithoutFacts
 
 Sample = tuple[float, float, float]
+_CLOCK_SAMPLES = 4
 
 
 class ActionModule(WithoutFacts):
@@ -25,7 +26,7 @@ class ActionModule(WithoutFacts):
         result = super().run(tmp, task_vars)
         arguments = dict(self._task.args)
         declared = arguments.pop("declared", {})
-        samples = [self._sample() for _time in range(int(arguments.get("clock_samples", 4)))]
+        samples = [self._sample() for _time in range(_CLOCK_SAMPLES)]
         result |= self._execute_module(
             module_name="baremetal.proxmox.node_probe", module_args=arguments, task_vars=task_vars
         )

@@ -54,14 +54,6 @@ options:
     description: Time limit for replies in seconds.
     type: float
     default: 0.6
-  resolve_timeout:
-    description: Time limit for name resolution in seconds.
-    type: float
-    default: 3
-  clock_samples:
-    description: Number of round trips to read the clock, V(0) to skip it.
-    type: int
-    default: 4
   declared:
     description: Additional data to return unchanged, for M(baremetal.proxmox.preflight_verdict).
     type: dict
@@ -126,6 +118,8 @@ from ..module_utils.network.ping import Pinger, Target
 from ..module_utils.node.machine import require_root
 from ..module_utils.node.resolver import forward, resolve_all, reverse
 
+_RESOLVE_SECONDS = 3
+
 
 def main_probe(module: AnsibleModule) -> dict[str, Any]:
     require_root()
@@ -141,8 +135,8 @@ def main_probe(module: AnsibleModule) -> dict[str, Any]:
         pinger.close()
     probe = {
         "pings": pings,
-        "names": resolve_all(forward, params["names"], params["resolve_timeout"]),
-        "addresses": resolve_all(reverse, params["addresses"], params["resolve_timeout"]),
+        "names": resolve_all(forward, params["names"], _RESOLVE_SECONDS),
+        "addresses": resolve_all(reverse, params["addresses"], _RESOLVE_SECONDS),
     }
     # clock and what was declared are added by the action plugin of the same name, on the controller
     return {"changed": False, "probe": probe, "clock": None, "declared": params["declared"]}
@@ -166,8 +160,6 @@ def main() -> None:
             "addresses": {"type": "list", "elements": "str", "default": []},
             "count": {"type": "int", "default": 7},
             "timeout": {"type": "float", "default": 0.6},
-            "resolve_timeout": {"type": "float", "default": 3},
-            "clock_samples": {"type": "int", "default": 4},
             "declared": {"type": "dict", "default": {}},
         },
         supports_check_mode=True,

@@ -37,7 +37,7 @@ _INTERNAL = frozenset({"sortbitwise", "recovery_deletes", "purged_snapdirs", "pg
 _POOL_TYPES = {1: "replicated", 3: "erasure"}
 
 
-def gather(module: AnsibleModule, machine: Machine, seconds: float = _SECONDS) -> dict[str, Any]:
+def gather(module: AnsibleModule, machine: Machine) -> dict[str, Any]:
     """The whole state, also on a machine without Ceph."""
     if connection.installed(machine.root):
         require_root()
@@ -45,7 +45,7 @@ def gather(module: AnsibleModule, machine: Machine, seconds: float = _SECONDS) -
         machine.require_pmxcfs()
     except NotMounted as error:
         return {**read(machine, None), "initialized": None, "error": str(error)}
-    ceph = Ceph.from_module(module, seconds)
+    ceph = Ceph.from_module(module, _SECONDS)
     with ceph or contextlib.nullcontext():
         return read(machine, ceph)
 

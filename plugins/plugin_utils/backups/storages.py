@@ -222,13 +222,15 @@ class Storage:
         return is_same and not self.get("server") and self.address != self.server.address
 
 
-def storages(config: Any, servers: Mapping[str, Server], user: str, cluster: str = "") -> list[Storage]:
+def read_storages(
+    config: Any, servers: Mapping[str, Server], user: str, cluster: str = "", decrypt: key_files.Decrypt | None = None
+) -> list[Storage]:
     """The valid items. The argument spec reports the others."""
     found = []
     for item in _list(config) or ():
         host = str(item.get("host") or "")
         if item.get("storage") and host:
-            found.append(Storage(item, servers.get(host) or Server(host, known=False), user, cluster))
+            found.append(Storage(item, servers.get(host) or Server(host, known=False), user, cluster, decrypt))
     return found
 
 

@@ -16,12 +16,11 @@ from ...module_utils.core import master_key
 from ...module_utils.core.effects import Change
 from ...module_utils.node.answer import NodeInfo, StorageInfo
 from ..backups.definitions import new_secrets, storage_definitions
-from ..backups.inventory import read_storages
 from ..backups.key_files import advise_keeping
 from ..backups.observed import Observed
 from ..backups.plan import BackupPlan, list_revocations, plan_backups
 from ..backups.stagger import Window, spread
-from ..backups.storages import Storage
+from ..backups.storages import Server, Storage, read_storages
 from . import backup_conflicts, inner_servers, recovering, removals
 from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Unknown, Work
@@ -65,7 +64,7 @@ def _names(host: Host) -> list[str]:
 def storages_of(host: Host) -> list[Storage]:
     """Without those on backup servers that are off."""
     run, values = host.run, host.values
-    servers = {name: run.host(name).values for name in _names(host) if run.knows(name)}
+    servers = {name: Server.read(name, run.host(name).values) for name in _names(host) if run.knows(name)}
     cluster = str(values.get("pve_cluster_name") or host.name)
     return read_storages(_storages(host), servers, values["pve_backup_user"], cluster, run.decrypt)
 

@@ -12,7 +12,7 @@ from typing import Any
 from ...module_utils.resources.relations.losses import Loss, add_forecasts
 from ..backups import conflicts
 from ..backups.conflicts import DoublePruning
-from ..backups.inventory import read_storages
+from ..backups.storages import read_storages
 from ..backups.sync_copies import Server
 from .context import Host
 from .recovering import is_recovering

@@ -14,8 +14,7 @@ from itertools import chain
 from ...module_utils.node.file_backup_jobs import key_text
 from ..backups import file_backups
 from ..backups.file_backups import VARIABLE, Account, Job
-from ..backups.inventory import read_storages
-from ..backups.storages import WRITES, Storage
+from ..backups.storages import WRITES, Server, Storage, read_storages
 from . import debian, guest, survivors
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Work
@@ -43,9 +42,10 @@ def jobs(host: Host) -> Work:
 @cached
 def _storages(node: Host) -> dict[str, Storage]:
     config, run = node.values["pve_backup_storages"], node.run
-    hostvars = {one["host"]: run.host(one["host"]).values for one in config if run.knows(one["host"])}
+    names = [one["host"] for one in config if run.knows(one["host"])]
+    servers = {name: Server.read(name, run.host(name).values) for name in names}
     return {
-        one.name: one for one in read_storages(config, hostvars, node.values["pve_backup_user"], decrypt=run.decrypt)
+        one.name: one for one in read_storages(config, servers, node.values["pve_backup_user"], decrypt=run.decrypt)
     }
 
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from ...module_utils.health.check import Consumer, Data, Policy, typed
 from ...module_utils.health.problem import sentences
-from ...module_utils.health.rows.machine import Certificate
 from ...module_utils.health.rows.outlook import Memory, Support
 from ...module_utils.health.table import Examination
 from . import ages, servers
@@ -20,9 +19,6 @@ def advice(report: Data, usage: Data, policy: Policy) -> list[str]:
         examination.judge(typed(Support, one))
     nodes = [node for node in report["nodes"] if node["answers"]]
     examination.judge(Memory([node["memory"] for node in nodes], sum(node["memory_promised"] for node in nodes)))
-    for node in nodes:
-        for name, days in node["certificates"].items():
-            examination.judge(Certificate(name, days), node["name"])
     for reading in ages.readings(usage):
         examination.judge(reading)
     for server in report["backup_servers"]:

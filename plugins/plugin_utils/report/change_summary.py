@@ -11,9 +11,7 @@ from typing import Any
 
 from ...module_utils.core.readable import describe_line
 
-WORDS = {"problem": "fails: ", "change": "", "unknown": "not compared: "}
-
-LEGEND = "Lines with ! fail, interrupt a host, or destroy data. All others do not."
+LEGEND = "Lines with ! interrupt a host or destroy data. All others do not."
 
 
 def plan_summary(changes: Sequence[Mapping[str, Any]]) -> list[str]:
@@ -27,6 +25,6 @@ def plan_summary(changes: Sequence[Mapping[str, Any]]) -> list[str]:
 
 
 def _line(hosts: str, one: Mapping[str, Any]) -> str:
-    grave = one["kind"] == "problem" or {"destroys", "interrupts"} & set(one["effects"])
+    grave = {"destroys", "interrupts"} & set(one["effects"])
     effects = f"  ({', '.join(one['effects'])})" if one["effects"] else ""
-    return f"{'!' if grave else ' '} {hosts}  {WORDS[one['kind']]}{describe_line(one['change'])}{effects}"
+    return f"{'!' if grave else ' '} {hosts}  {describe_line(one['change'])}{effects}"

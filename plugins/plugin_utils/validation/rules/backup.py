@@ -98,7 +98,7 @@ def storages(inventory: Inventory) -> Iterator[Finding]:
         if not config or backups.STORAGES in host.broken:
             continue
         servers = {name: _server(inventory, name) for name in {str(one.get("host")) for one in config if one}}
-        wanted = backups.storages(config, servers, str(host.get("pve_backup_user")))
+        wanted = backups.read_storages(config, servers, str(host.get("pve_backup_user")))
         yield from backups.findings(host.name, wanted, host.values)
 
 

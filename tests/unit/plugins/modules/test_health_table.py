@@ -13,7 +13,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.health.known imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import BY_ID, TABLE
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
 
-from .health_faults import FAULTS
+from .health_faults import FAULTS, expires
 from .health_rack import Rack, report, verdict
 
 
@@ -112,6 +112,12 @@ def test_warnings_pass_and_show_their_id(rack, name):
     FAULTS[name][1](rack)
     found = verdict(rack.host())
     assert found["passed"] and found["summary"][-1].endswith(f"pve_verify_known: {name}")
+
+
+def test_the_report_warns_of_a_certificate_that_expires_soon(rack):
+    expires("pve2", "pve-ssl.pem", 12)(rack)
+    (line,) = report(rack.host())["advice"]
+    assert "pve2: certificate pve-ssl.pem expires in 12 days" in line
 
 
 def test_the_report_shows_accepted_advice_with_its_reason(rack):

@@ -18,9 +18,9 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.definiti
     new_secrets,
     storage_definitions,
 )
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.inventory import read_storages
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.observed import Observed
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.plan import plan_backups
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.storages import read_storages
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import Values
 
 STORAGE = {"storage": "pbs", "host": "pbs1", "datastore": "store1", "namespace": "site/rack"}
@@ -39,9 +39,8 @@ def hosts(server: dict[str, Any] | None = None, **cluster: Any) -> dict[str, Any
 
 def read(storages, around):
     cluster = around["pve1"].get("pve_cluster_name", "pve1")
-    return read_storages(
-        storages or [STORAGE], {"pbs1": Values("pbs1", around["pbs1"], DataLoader())}, "rack@pbs", cluster
-    )
+    server = backups.Server.read("pbs1", Values("pbs1", around["pbs1"], DataLoader()))
+    return read_storages(storages or [STORAGE], {"pbs1": server}, "rack@pbs", cluster)
 
 
 def plan(*storages, around=None, servers=(), known=None):
@@ -286,7 +285,7 @@ def test_a_disposable_job_generates_no_key(name: str, value: str, tmp_path: Path
     for known in (None, {"pbs": {"secret": "works", "encryption_key": "e5:99"}}):
         found = plan(storage, known=known)
         assert (findings_of(found), key_files_of(found)) == ([], [])
-    findings = backups.findings("pve1", backups.storages([storage], {}, "rack@pbs"), {})
+    findings = backups.findings("pve1", read_storages([storage], {}, "rack@pbs"), {})
     assert [one.warning for one in findings if "pbs.enc" in str(one)] == [True]
 
 
@@ -325,6 +324,6 @@ def test_no_key_is_saved_in_the_installed_collection(tmp_path: Path):
     # one that is there is still read
     file.parent.mkdir(parents=True)
     file.write_text('{"fingerprint": "e5:99"}')
-    wanted = backups.storages([storage], {}, "rack@pbs")
+    wanted = read_storages([storage], {}, "rack@pbs")
     assert (findings_of(plan(storage, known={})), wanted[0].first_key()) == ([], file.read_text())
     assert [one.warning for one in backups.findings("pve1", wanted, {}) if "Move the key" in str(one)] == [True]

@@ -9,8 +9,8 @@ from typing import Any
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.change_summary import LEGEND, plan_summary
 
 
-def change(host: str, what: str, *effects: str, step: str = "host", kind: str = "change") -> dict[str, Any]:
-    return {"step": step, "host": host, "change": what, "kind": kind, "effects": list(effects)}
+def change(host: str, what: str, *effects: str, step: str = "host") -> dict[str, Any]:
+    return {"step": step, "host": host, "change": what, "effects": list(effects)}
 
 
 def test_one_line_for_each_change() -> None:
@@ -19,15 +19,11 @@ def test_one_line_for_each_change() -> None:
         change("pve2", "reboot for iommu=pt", "interrupts"),
         change("pve2", "install chrony"),
         change("pve1", "create OSD on /dev/sdb", "moves data", step="ceph"),
-        change("pve1", "no monitor answers", step="ceph", kind="problem"),
-        change("pve1", "the ceph.conf of away", step="ceph", kind="unknown"),
     ]
     assert plan_summary(changes) == [
         "  pve1, pve2  install chrony",
         "! pve2        reboot for iommu=pt  (interrupts)",
         "  pve1        create OSD on /dev/sdb  (moves data)",
-        "! pve1        fails: no monitor answers",
-        "  pve1        not compared: the ceph.conf of away",
         LEGEND,
     ]
     assert plan_summary(changes[:1]) == ["  pve1  install chrony"]

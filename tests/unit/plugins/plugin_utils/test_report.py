@@ -107,7 +107,6 @@ def test_drills_are_shown() -> None:
 def test_what_will_become_a_problem() -> None:
     old = {"storage": "pbs", "time": int(time.time()) - 9 * 86400, "size": GIB, "verified": False}
     nodes, hardware, usage = rack(guest(100, scheduled=False, backup=None), guest(101, backup=old), guest(102))
-    nodes["pve2"]["api"]["certificates"] = {"pve-ssl.pem": 12}
     nodes["pve1"]["proxmox"] = {"installed": True, "version": "8.4.1", "release": "8.4"}
     nodes["pve3"]["memory"] = {"total": 64000, "promised": 130000}
     usage["storages"][0]["used"] = 800 * GIB
@@ -115,7 +114,6 @@ def test_what_will_become_a_problem() -> None:
     assert data(nodes, hardware, usage)["advice"] == [
         "Proxmox VE 8: support ended on 2026-08-31. Plan the upgrade to the next release",
         "If a node fails, the others do not have enough memory for all guests. Add memory or a node",
-        "pve2: certificate pve-ssl.pem expires in 12 days",
         "Storage vms is 89% full",
         "No backup job includes guest100",
         "No backup within 8d of 101 guest101",
