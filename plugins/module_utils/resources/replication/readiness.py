@@ -15,8 +15,10 @@ import re
 from collections.abc import Iterator
 
 from ...api.connection import Api
+from ...control.volumes import advise_freeing
 from ...core.errors import ApiError
-from ...core.findings import Finding
+from ...core.findings import Finding, listed
+from ...guests.values import get_number
 from ...view.cluster import ClusterView
 from ...view.replication import Job
 from . import runs
@@ -52,9 +54,29 @@ class Readiness:
                 f"The migration needs that job. Repair and enable it, then run 'pvesr schedule-now {job.id}' on {node}"
             )
             yield Finding("", f"{name} has failed: {job.error}", hint, warning=doubtful)
+        elif strays := self._list_strays(node, job):
+            problem = f"{name} would fail, because {target} has {listed(strays)} from before the guest's restore"
+            hint = advise_freeing(ClusterView(self._api), target, strays, "If that data is no longer needed,")
+            yield Finding("", problem, hint)
         elif not job.synced:
             problem = "has never succeeded, so the migration may copy whole disks"
             yield Finding("", f"{name} {problem}", warning=True, general=f"the replication job to {target} {problem}")
+
+    def _list_strays(self, node: str, job: Job) -> list[str]:
+        """Return the volumes of the target whose names a restore has used again. They share no snapshot with the new ones.
+
+        A job that is enabled has found that out by itself.
+        """
+        if job.enabled:
+            return []
+        view, last_sync = ClusterView(self._api), get_number(job.settings, "last_sync") or 0
+        restores = [task for task in view.list_tasks(node, vmid=job.vmid) if task.action == "restore"]
+        if not any(task.has_succeeded and task.began > last_sync for task in restores):
+            return []
+        disks = view.read_settings(view.guests[str(job.vmid)]).disks.values()
+        # a disk that no backup has outlasts the restore, with its snapshots
+        restored = {disk.volume for disk in disks if disk.holds_data and disk.replicate and disk.backup is not False}
+        return sorted(restored.intersection(view.find_replica_volumes(job.target, job.vmid)))
 
     def _job(self, node: str, vmid: int, target: str) -> Job | None:
         if node not in self._jobs:

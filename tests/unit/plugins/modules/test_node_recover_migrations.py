@@ -323,6 +323,20 @@ def test_restore_does_not_stop_a_guest_that_it_could_not_start_again(site, check
     assert result["changed"] and not result.get("failed")
 
 
+@pytest.mark.parametrize("check", [True, False])
+def test_migration_foresees_that_a_restore_has_used_the_name_of_an_old_replica(site, check):
+    site.add_vm(101, "web", "tank", node="pve1", start=False)
+    site.replicate("101-0", "pve3")
+    site.back_up(101)
+    site.call("PUT", "/cluster/replication/101-0", disable=1)
+    assert not migrate(site, check=True).get("failed")
+    site.rounds(2)
+    (backup,) = site.base.glob("backup/dump/*-101-*.vma")
+    site.task("POST", "/nodes/pve1/qemu", vmid=101, archive=f"backup:backup/{backup.name}", force=1)
+    assert "run 'pvesm free tank:vm-101-disk-0' on pve3" in migrate(site, check=check)["msg"]
+    assert site.writes == []
+
+
 def test_load_balancing_is_not_turned_on_meanwhile(site):
     fail_over_and_boot(site)
     assert COMMAND in site.module(DatacenterOptions, config={"crs": {"ha": "static", "ha_auto_rebalance": True}})["msg"]
