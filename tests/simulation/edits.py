@@ -204,6 +204,9 @@ class Author:
         changes = [{"action": "DROP"}, {"action": "ACCEPT"}, {"source": self.pick(_NETWORKS)}, {"dport": "8443"}]
         return self._edit_identifier("pve_firewall_rules", **self.pick(changes))
 
+    def move_port(self):
+        return self._edit_identifier("pve_firewall_rules", dport="8443")
+
     def edit_acl(self):
         return self._edit_identifier("pve_access_acls", roleid=self.pick(["PVEAuditor", "PVEAdmin", "PVEVMUser"]))
 
@@ -262,6 +265,14 @@ class Author:
         variable, (_word, name), item = self.pick([one for one in list_items(self.variables) if one[1][0] in words])
         references = self.delete_references(item, name) if variable == "pve_access_users" else []
         return [{"variable": variable, "delete": _identity(variable, item)}, *references]
+
+    def delete_acl(self):
+        item = self.pick(self.declared("pve_access_acls"))
+        return [{"variable": "pve_access_acls", "delete": _identity("pve_access_acls", item)}]
+
+    def name_inventory(self):
+        """The two checkouts become two inventories."""
+        return [{"variable": "pve_inventory_name", "value": self.story.checkout.directory.name}]
 
     def grant_to_token(self):
         token = self.pick(self.names("pve_access_tokens"))

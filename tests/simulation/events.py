@@ -175,6 +175,10 @@ def _draw_policy(story):
 
 
 def _draw_drain(story, variant=None):
+    if variant == "approved":
+        # the node on which the last plan has put a new guest
+        shown = re.findall(r"\bon (pve\d),", " ".join(line.get("summary", "") for line in story.last_run.outcome.plan))
+        return {"node": story.pick(shown), "policy": INTERRUPT}
     nodes = [name for name in story.world.online if variant != "other" or name not in story.list_drained()]
     guest = story.state.guests.get(story.subject)
     node = guest.node if guest and guest.node in nodes else story.pick(nodes)
@@ -215,6 +219,8 @@ def _draw_borrower(story):
 
 
 def _draw_migration(story, variant=None):
+    if variant == "stranded":
+        return {"vmid": story.guest(story.subject).vmid, "node": story.pick(story.world.online), "restart": True}
     drawn = {**draw_guest_and_node(story), "restart": story.random.random() < 0.6}
     targets = {
         "back": story.list_recovered(),

@@ -160,6 +160,9 @@ class GuestAuthor(Author):
     def add_guest_to_drained(self):
         return [set_item("pve_guests", **self._draw_plain_guest(node=self.pick(self.story.list_drained())))]
 
+    def add_unplaced_guest(self):
+        return [set_item("pve_guests", **self._draw_plain_guest(storage="nas"))]
+
     def renumber_guest(self):
         guest = self.guest()
         item = {**guest, "vmid": self._name_guest(guest["kind"])["vmid"], "unique_name": True}

@@ -62,6 +62,13 @@ SITUATIONS = (
     "attached -> change_by_hand:grant_guest change_by_hand:open_port edit:rebuild_guest",
     f"replicated -> night {_DESTROY_ONCE} hour",
     f"replicated -> night node_dies:other {_REPLACE}&migrate:offline node_returns hour",
+    # what others do in the midst of a change
+    "shared -> edit:rebuild_guest!guest_is_moved apply",
+    "-> edit:rebuild_guest!lock_appears@2-4|edit:remove_guest!lock_appears@2-3 unlock apply",
+    "-> edit:rebuild_guest!volume_vanishes@2-4|edit:remove_guest!volume_vanishes@2-3 apply",
+    "-> draft:add_rule edit:add_rule edit:move_port!rule_is_inserted apply",
+    "ha container shared -> migrate:failing migrate:restart!starts_fail change_by_hand:disable_ha change_by_hand:enable_ha",
+    "-> node_dies:subject migrate:stranded draft:clone_guest apply node_returns",
     # guests that are lost
     "-> night remove_by_hand plan apply restore",
     "-> night remove_by_hand restore:confirmed!vmid_is_taken@1-2",
@@ -184,7 +191,10 @@ SITUATIONS = (
     "-> draft:change_memory plan draft:change_memory|change_by_hand:change_memory approve",
     "-> draft:any plan draft:vary|draft:any|change_by_hand approve",
     "-> draft:add_guest|draft:add_user plan draft:vary approve",
+    "-> draft:add_unplaced_guest plan drain:approved approve end_maintenance",
     # access
+    "-> draft:name_inventory draft:add_user edit:add_acl hand_over:pulled edit:name_inventory hand_over:behind"
+    " edit:delete_acl",
     f"-> {_ACCESS} edit:drop_variable edit:delete_grant|edit:edit_groups|edit:edit_secret",
     f"-> hand_over:pulled {_ACCESS} hand_over:behind edit:delete_grant|edit:add_group",
     "-> hand_over:pulled edit:change_memory|edit:edit_groups hand_over:behind plan apply",

@@ -16,6 +16,7 @@ from . import (  # noqa: F401 -- some only declare events and obstacles
     backup_obstacles,
     driver,
     faults,
+    guest_meddling,
     invariants,
     meddling,
     mistakes,

@@ -7,6 +7,7 @@ from ..inventory import SECRET
 from ..world import IMAGE, ISO, SNIPPET, TEMPLATE
 from .table import (
     BYSTANDER,
+    NEWCOMER,
     add_guest,
     attempt,
     bystander,
@@ -211,9 +212,8 @@ def take_the_address_of_another(story, guest):
 
 @attempt("running")
 def create_beside_an_old_volume(story, guest):
-    edits = install(guest)
-    with stray_volume(story, guest.node, edits[0]["set"]["vmid"], "nas"):
-        yield edits
+    with stray_volume(story, guest.node, f"nas:{NEWCOMER}/vm-{NEWCOMER}-disk-0.raw"):
+        yield install(guest)
 
 
 @refused()

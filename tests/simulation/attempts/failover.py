@@ -1,11 +1,16 @@
 """Replication jobs that would fail or delete data, and HA that would move a guest where it cannot go."""
 
+from pvestandin import guests, pvefiles
+from pvestandin.storage import volumes
+
 from ..edits import set_item
 from ..world import ISO
 from .changes import install
 from .table import (
+    BYSTANDER,
     NEWCOMER,
     attempt,
+    bystander,
     change,
     describe_host_path,
     describe_volume,
@@ -30,14 +35,10 @@ def _get_job(story, guest):
     return name, story.state.objects["replication", name]["target"]
 
 
-def _require_zfs(story, guest):
-    story.require(get_root_volume(story, guest).startswith("tank:"))
-
-
-@attempt("local")
+@attempt()
 def replicate_to_its_own_node(story, guest):
-    _require_zfs(story, guest)
-    return _replicate(guest.vmid, guest.node)
+    with bystander(story, guest, "tank") as other:
+        yield _replicate(other.vmid, other.node)
 
 
 @attempt()
@@ -76,13 +77,27 @@ def replicate_to_a_node_without_the_storage(story, guest):
     story.call("DELETE", "/storage/own")
 
 
-@refused("local")
+@refused()
 def replicate_over_an_old_volume(story, guest):
     """docs/replication.md: "Refused if the target has a volume of the guest that the guest's node lacks"."""
-    _require_zfs(story, guest)
     target = find_other_node(story, guest, "tank")
-    with stray_volume(story, target, guest.vmid):
-        yield _replicate(guest.vmid, target)
+    with bystander(story, guest, "tank") as other, stray_volume(story, target, f"tank:vm-{other.vmid}-disk-7"):
+        yield _replicate(other.vmid, target)
+
+
+@refused()
+def inherit_the_job_of_a_lost_guest(story, guest):
+    """docs/replication.md: refused if a job "of an earlier guest leads to a node with volumes of this VMID"."""
+    story.require(story.world.has(guest.node, "tank"))
+    target = find_other_node(story, guest, "tank")
+    with bystander(story, guest, "tank") as other, stray_volume(story, target, f"tank:vm-{other.vmid}-disk-7"):
+        story.call("POST", "/cluster/replication", id=f"{other.vmid}-0", type="local", target=target)
+        with story.world.on(other.node):
+            volumes.free(get_root_volume(story, other))
+            pvefiles.remove(guests.file(other.node, other.vmid, other.kind))
+        consent = {"variable": "pve_guest_ignore_volumes", "value": [f"{BYSTANDER} newcomer"]}
+        yield [*install(guest, vmid=BYSTANDER, storage="tank"), consent]
+        story.call("DELETE", f"/cluster/replication/{other.vmid}-0", force=1)
 
 
 @refused()
@@ -91,7 +106,7 @@ def replicate_a_new_guest_over_an_old_volume(story, guest):
     story.require(story.world.has(guest.node, "tank"))
     target = find_other_node(story, guest, "tank")
     consent = {"variable": "pve_guest_ignore_volumes", "value": [f"{NEWCOMER} newcomer"]}
-    with stray_volume(story, target, NEWCOMER):
+    with stray_volume(story, target, f"tank:vm-{NEWCOMER}-disk-0"):
         yield [*install(guest, storage="tank"), *_replicate(NEWCOMER, target), consent]
 
 

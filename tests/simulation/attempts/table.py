@@ -6,7 +6,6 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from pvestandin import devices
 from pvestandin.storage import volumes
 
 from ..clock import CLOCK
@@ -102,7 +101,7 @@ def configured(story, guest, **settings):
         )
         yield
     finally:
-        now = story.look().guests.get(guest.vmid, guest)
+        now = story.look(is_excused=True).guests.get(guest.vmid, guest)
         for key in settings:
             story.call("PUT", f"{now.path}/config", **{"revert" if f"pending {key}" in now.config else "delete": key})
 
@@ -125,24 +124,18 @@ def bystander(story, guest, storage="nas", *, is_template=False, **settings):
         story.require(bool(other.config.get("template")) == is_template)
         yield other
     finally:
-        story.look()
         story.call("POST", f"{path}/status/stop")
         story.call("DELETE", path, purge=1)
 
 
 @contextlib.contextmanager
-def stray_volume(story, node, vmid, storage="tank"):
+def stray_volume(story, node, volid):
     """A volume with data that no guest has."""
-    taken = {volume.volid for volume in story.state.volumes}
     with story.world.on(node):
-        volid = devices.allocated(
-            "qemu", storage, str(vmid), {f"vm-{vmid}-disk-{number}" for number in range(7)}, form=None
-        )
-        story.require(volid not in taken)
         volumes.allocate(volid, 2**30)
-        story.world.data.write_stray(str(vmid), volid)
+        story.world.data.write_stray(volumes.owner(volid), volid)
     try:
-        yield volid
+        yield
     finally:
         with story.world.on(node):
             if volumes.exists(volid):

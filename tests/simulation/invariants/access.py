@@ -101,6 +101,19 @@ def doubtful_access_stays(_story, run):
             yield f"withdraws a {word} that {reason}: {name}"
 
 
+@invariant
+def shared_grants_stay(story, run):
+    """docs/removing.md: "What other people or other inventories have made stays", also if both have declared it."""
+    name = run.variables.get("pve_inventory_name")
+    applied = [past for past in story.runs if past.is_site and past.outcome.code == 0 and not past.extra]
+    latest = {past.variables.get("pve_inventory_name"): past for past in applied}
+    for other in latest.keys() - {name, None} if name and _only_withdraws(run) else ():
+        later = [past for past in story.runs if past.variables.get("pve_inventory_name") == other and past.is_site]
+        for grant in sorted(_list_grants(latest[other].variables) & _list_grants(later[-1].variables)):
+            if grant[0] == "acl" and _is_in_effect(run.before, grant) and not _is_in_effect(run.after, grant):
+                yield f"withdraws what another inventory declares: {grant[1]}"
+
+
 def _opens(stored, password):
     try:
         passwords.check(password, stored or "")
