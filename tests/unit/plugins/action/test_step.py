@@ -37,7 +37,7 @@ def test_check_mode_announces_it_without_asking_the_host(play, tmp_path):
 def test_module_is_told_the_variables_for_its_hints(play, tmp_path):
     answer = {"failed": True, "msg": "refused"}
     python = tmp_path / "python"
-    python.write_text(f"#!/bin/sh\ncat >{tmp_path}/sent\necho {shlex.quote(json.dumps(answer))}\n")
+    python.write_text(f"#!/bin/sh\ncat $1 >{tmp_path}/sent\necho {shlex.quote(json.dumps(answer))}\n")
     python.chmod(0o755)
     (tmp_path / "hosts").write_text(f"[pve]\npve1 ansible_connection=local ansible_python_interpreter={python}\n")
     (tmp_path / "play.yml").write_text(PLAYBOOK.replace("host.upgrade", "resources.cluster"))
