@@ -11,13 +11,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from ..control import ha, power, volumes
+from ..control import ha, power
 from ..control.start_order import Start, group_by_order, start_in_order
 from ..core import wording, workers
 from ..core.errors import ApiError, ProxmoxError, TaskError
 from ..core.findings import listed
 from ..core.wait import Deadline, despite_lost_answers
-from ..guests.devices import CLOUD_INIT_VOLUME
 from ..guests.guest import Guest
 from ..guests.needs import Needs
 from ..lease.losses import Affected
@@ -178,7 +177,6 @@ class Mover:
             begun = restorer.journal.read().restores.get(job.vmid)
             if begun and restorer.settle(begun) == UNFINISHED:
                 return begun
-            self._free_cloud_init_drive(job)
             return restoring.carry_out(restorer, job, SPARE_VMID)
 
         try:
@@ -210,13 +208,6 @@ class Mover:
                 if disk.holds_data and self._outage.view.get_storage(disk.storage).is_shared:
                     spared.append(disk.volume)
         return spared
-
-    def _free_cloud_init_drive(self, job: Job) -> None:
-        """The restore needs its fixed name. Proxmox writes that drive anew at each start (PVE/QemuServer/Cloudinit.pm)."""
-        for volume in (volume for volume in job.saved.allocated if volume.cloud_init):
-            for stored in ClusterView(self._api).list_volumes(job.node, job.layout.placed[volume.slot], vmid=job.vmid):
-                if CLOUD_INIT_VOLUME.search(stored.id):
-                    volumes.free(self._api, job.node, stored.id)
 
     def _start(self, rescue: Rescue) -> bool:
         if rescue.failure:

@@ -36,6 +36,7 @@ extends_documentation_fragment:
 notes:
   - Backups, keys, VMIDs and storages of all guests are checked before the first one is restored.
   - If the chosen backup is damaged, the module fails. It never takes an older one by itself.
+  - A cloud-init drive that a lost VM has left behind is replaced. Its other volumes stay.
   - Backups hold no snapshots, pool memberships or HA resources.
 options:
   guests:

@@ -50,7 +50,8 @@ options:
     description: Snapshot of the O(guests) that name none.
     version_added: 0.6.0
   allow_rollback:
-    description: VMIDs and names of the guests that may be rolled back, such as V(110 web).
+    description: VMIDs and names of the guests that may be rolled back, such as V(110 web). On a node, this
+      includes any other guest that has attached one of their volumes.
 """
     examples = """
 - name: Return to the state before the upgrade

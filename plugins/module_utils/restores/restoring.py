@@ -12,7 +12,7 @@ from functools import partial
 from typing import Any
 
 from ..api.connection import Api
-from ..control import ha, power, settling
+from ..control import ha, power, settling, volumes
 from ..control.start_order import Start, Starts, group_by_order, start_in_order
 from ..core import wording
 from ..core.changes import judge
@@ -20,6 +20,7 @@ from ..core.errors import ProxmoxError
 from ..core.history import recording
 from ..core.reader import require_reader
 from ..guests import identity
+from ..guests.devices import CLOUD_INIT_VOLUME
 from ..guests.guest import Guest
 from ..node.machine import Machine
 from ..resources.backups.catalog import reason
@@ -105,6 +106,8 @@ def carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
         if job.replaces:
             restorer.settle(restorer.copy(job.node, job.backup, job.saved, job.layout, spare))
         stage = f"the {job.backup} could not be restored"
+        if not job.replaces:
+            _free_cloud_init_drive(restorer.api, job)
         more = {"moves": dict(job.layout.moves), "start": job.start, "stopped": job.interrupts}
         entry = restorer.entry(job.vmid, job.node, job.backup, job.layout, **more)
         entry.volumes = sorted({*entry.volumes, *job.spared})
@@ -121,6 +124,15 @@ def carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
         error.message = f"{job.title} on {job.node}: {stage}: {reason(error)}"
         raise
     return entry
+
+
+def _free_cloud_init_drive(api: Api, job: Job) -> None:
+    """That of a lost guest has the name that the restore needs. Proxmox writes it anew at each start (Cloudinit.pm)."""
+    view = ClusterView(api)
+    for volume in (volume for volume in job.saved.allocated if volume.cloud_init):
+        for stored in view.list_volumes(job.node, job.layout.placed[volume.slot], vmid=job.vmid):
+            if CLOUD_INIT_VOLUME.search(stored.id) and str(job.vmid) not in view.guests:
+                volumes.free(api, job.node, stored.id)
 
 
 def _make_way(restorer: Restorer, job: Job, entry: Entry) -> None:

@@ -52,6 +52,11 @@ def advice_spares_what_a_recovery_keeps(story, run):
             yield f"advises to destroy what a recovery keeps: {volume.volid} on {volume.place}"
 
 
+def _has_borrowed(story, run, vmid, slot, write):
+    stamps = (past.before.get_stamp(run.restored[vmid], slot) for past in (*story.runs, run))
+    return write.vmid != run.restored[vmid] and any(stamp.startswith(f"{write.vmid}/{write.slot}/") for stamp in stamps)
+
+
 @invariant
 def slots_hold_their_own_data(story, run):
     """Each slot holds the data of its own guest, or of its template, for that slot."""
@@ -59,6 +64,9 @@ def slots_hold_their_own_data(story, run):
         if not (volume and volume.stamp) or volume.stamp == run.before.get_stamp(vmid, slot):
             continue
         write, clones = story.world.data.writes[volume.stamp], {*story.clones, *run.restored.items()}
+        # a backup includes a borrowed volume, and its restore makes a copy of it
+        if vmid in run.restored and _has_borrowed(story, run, vmid, slot, write):
+            continue
         # a volume that the guest borrows is judged with its owner
         if volume.vmid == vmid and (write.slot != slot or (write.vmid != vmid and (vmid, write.vmid) not in clones)):
             yield f"gives a slot the data of another: {slot} of {vmid} has {volume.stamp}"

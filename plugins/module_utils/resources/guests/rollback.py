@@ -25,6 +25,7 @@ from ...guests.config import Section
 from ...guests.devices import UNUSED_SLOT, find_storage
 from ...guests.guest import Guest
 from ...view.cluster import ClusterView
+from ...view.volume_users import list_volume_uses
 from ..replication import runs
 from .actions import about, check_lock, each, find_named
 from .rollback_start import await_start
@@ -113,10 +114,25 @@ def _problems(view: ClusterView, guest: Guest, name: str, allow: Collection[str]
     if word not in allow:
         problem = f"everything that {guest.title} has written since the snapshot would be lost"
         yield Finding("", problem, f"To roll back, set allow_rollback: ['{word}']")
+    yield from _check_other_users(view, guest, name, allow)
     later = [other for other, time in times.items() if time > times[name]]
     if blocking := _in_the_way(view, guest, name, later):
         problem = f"its storage only rolls back to the latest snapshot, and {listed(blocking)} is later"
         yield Finding("snapshot", problem, "Remove later snapshots first")
+
+
+def _check_other_users(view: ClusterView, guest: Guest, snapshot: str, allow: Collection[str]) -> Iterator[Finding]:
+    """Proxmox rolls back each volume of the snapshot, whoever else has attached it."""
+    saved = view.read_config_file(guest).snapshots.get(snapshot)
+    volumes = {disk.location for disk in saved.disks.values() if disk.holds_data} if saved else set()
+    for use in list_volume_uses(view):
+        if use.guest.vmid == guest.vmid or use.location not in volumes:
+            continue
+        is_same = use.guest.node == guest.node or view.get_storage(find_storage(use.location)).is_shared
+        word = f"{use.guest.vmid} {view.read_settings(use.guest).name}".strip()
+        if is_same and word not in allow:
+            problem = f"{use.guest.title} uses {use.location} as {use.slot}, and would lose what it has written, too"
+            yield Finding("", problem, f"Detach it there, or add '{word}' to allow_rollback")
 
 
 def _in_the_way(view: ClusterView, guest: Guest, snapshot: str, later: Sequence[str]) -> list[str]:

@@ -125,7 +125,9 @@ class Snapshot(Resource):
         view = ClusterView(api)
         for change in new:
             guest = view.guests.get(change.key.split(" ")[0])
-            if guest and not view.has_feature(guest, "snapshot"):
+            if guest and guest.is_template:
+                yield change.finding("", f"{guest.title} is a template, which cannot have snapshots")
+            elif guest and not view.has_feature(guest, "snapshot"):
                 hint = "ZFS, LVM-thin, Ceph RBD and qcow2 images do"
                 yield change.finding("", f"not all volumes of {guest.title} support snapshots", hint)
 

@@ -13,6 +13,7 @@ import time
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.planning import RestorePlan
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.restorer import Restorer
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import (
     Killed,
@@ -566,3 +567,24 @@ def test_container_is_not_replaced_by_a_backup_without_a_root_volume(site, monke
     monkeypatch.setattr(site, "send", send)
     message = site.restore(120, allow_replace=["120 dns"])["msg"]
     assert "its root file system was no volume of a storage" in message and site.writes == []
+
+
+def test_cloud_init_drive_of_a_lost_vm_makes_way(site):
+    site.call("PUT", "/nodes/pve1/qemu/110/config", ide2="guests:cloudinit")
+    site.saved(110)
+    (site.pve / "nodes/pve1/qemu-server/110.conf").unlink()
+    result = site.restore({"vmid": 110, "node": "pve1"})
+    assert not result["failed"], result["msg"]
+    assert "vm-110-cloudinit" in site.guests()[110]
+    assert DISK in site.volumes()
+
+
+def test_cloud_init_drive_of_a_new_owner_of_the_vmid_stays(site, monkeypatch):
+    site.call("PUT", "/nodes/pve1/qemu/110/config", ide2="guests:cloudinit")
+    site.saved(110)
+    file, make = site.pve / "nodes/pve1/qemu-server/110.conf", RestorePlan.make
+    text, before = file.read_text(), site.volumes()
+    file.unlink()
+    monkeypatch.setattr(RestorePlan, "make", lambda plan: (make(plan), file.write_text(text))[0])
+    assert site.restore({"vmid": 110, "node": "pve1"})["failed"]
+    assert site.volumes() == before

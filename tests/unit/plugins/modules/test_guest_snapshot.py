@@ -12,8 +12,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_rollback import GuestRollback
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.snapshot import Snapshot
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view import answers
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_snapshots import FILES
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
@@ -146,3 +148,22 @@ def test_no_rollback_begins_without_a_controller(api: StandIn, monkeypatch: Any)
     monkeypatch.setattr(reader, "abandoned", lambda: True)
     result = roll_back(api, {"vmid": 110, "snapshot": "now"}, allow_rollback=["110 web"])
     assert "Ansible is no longer connected" in result["msg"] and api.writes == []
+
+
+def test_template_is_refused_before_the_first_snapshot(api: StandIn) -> None:
+    name = "nodes/pve1/lxc/120.conf"
+    api.write(name, f"template: 1\n{api.read(name)}")
+    assert "is a template" in refused(api, {"vmid": 110, "name": "now"}, {"vmid": 120, "name": "now"})
+
+
+@pytest.mark.parametrize("volume", ["vm-110-disk-0", "vm-111-disk-0"], ids=["lent", "borrowed"])
+def test_rollback_needs_the_consent_of_each_user_of_a_volume(api: StandIn, monkeypatch: Any, volume: str) -> None:
+    monkeypatch.setattr(answers, "Machine", lambda: Machine(api.root))
+    for vmid, name in ((110, "web"), (111, "other")):
+        api.write(f"nodes/pve1/qemu-server/{vmid}.conf", f"name: {name}\nscsi0: tank:{volume},size=8G\n")
+    run(api, {"vmid": 110, "name": "now"})
+    guest = {"vmid": 110, "snapshot": "now"}
+    result = roll_back(api, guest, allow_rollback=["110 web"])
+    assert (result["failed"], api.writes) == (True, [])
+    assert f"VM 111 other uses tank:{volume} as scsi0, and would lose" in result["msg"]
+    assert roll_back(api, guest, allow_rollback=["110 web", "111 other"])["changed"]
