@@ -254,3 +254,14 @@
         - {variable: pve_guest_rebuild, value: [101 app101]}
     - {do: plan}
     - {do: apply}
+
+- name: The plan foresees that the firewall cannot be tried on a node that the same run switches to nftables
+  events:
+    - do: edit
+      commit: false
+      edits:
+        - {variable: pve_firewall_ipsets, set: {name: management, members: [{cidr: 198.51.100.7}]}}
+        - {variable: pve_firewall_options, value: {enable: true}}
+        - {variable: pve_firewall_node_options, value: {nftables: true}}
+    - {do: plan}
+    - {do: apply}

@@ -98,7 +98,7 @@ def separate_the_nodes(story, _guest):
 
 
 @refused()
-def try_the_firewall_without_a_way_back(story, _guest):
+def enable_the_firewall_without_a_way_back(story, _guest):
     """roles/pve_firewall/README.md: "This trial period does not work with nftables: true, so with that option, the run fails"."""
     _require_firewall_off(story)
     return [

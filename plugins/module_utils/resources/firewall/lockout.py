@@ -129,6 +129,16 @@ def with_node(api: Any, firewall: Firewall, **values: Any) -> Firewall:
     return replace(firewall, nodes=[replace(one, **values) if one.name == name else one for one in firewall.nodes])
 
 
+def gets_nftables(api: Any) -> bool:
+    """Return whether an earlier module of this comparison would switch the node that is asked to nftables."""
+    if not (api.forecast and api.forecast.firewall):
+        return False
+    before = after = read(api, False, "DROP")
+    for change in api.forecast.firewall:
+        after = change(after)
+    return any(new.nftables and not old.nftables for old, new in zip(before.nodes, after.nodes, strict=True))
+
+
 def needed(api: Any) -> tuple[set[str], set[int]]:
     """The addresses that need access to the nodes, and the ports."""
     if api.host:

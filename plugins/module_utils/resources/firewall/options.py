@@ -29,6 +29,7 @@ from .rule_lists import ClusterRules, NodeRules
 from .rules import ACTIONS, LOG_LEVELS
 
 _LIMIT = properties("log limit", {"enable": read_bool, "rate": STR.read, "burst": INT.read}, short="enable")
+_WITHOUT_TRIAL = "Set trial: false in pve_firewall_options, and make sure that you can reach the console"
 _LOG: dict[str, Any] = {"default": "nolog", "choices": LOG_LEVELS}
 
 
@@ -110,6 +111,9 @@ class FirewallOptions(FirewallResource, Settings):
                     yield change.finding(
                         "trial", problem, hint, pending=True, awaits=("firewall_node_options: nftables",)
                     )
+                if lockout.gets_nftables(api):
+                    problem = f"not possible with nftables, which this run enables on node {api.client.node}"
+                    yield change.finding("trial", problem, _WITHOUT_TRIAL)
 
     @staticmethod
     def _nftables(api: Any) -> Iterable[tuple[str, str]]:
@@ -117,10 +121,7 @@ class FirewallOptions(FirewallResource, Settings):
         for name in ClusterView(api).addresses:
             with contextlib.suppress(ApiError, ConnectionLost):
                 if int(api.get(f"/nodes/{name}/firewall/options").get("nftables") or 0):
-                    yield (
-                        f"not possible with nftables, which node {name} uses",
-                        "Set trial: false in pve_firewall_options, and make sure that you can reach the console",
-                    )
+                    yield f"not possible with nftables, which node {name} uses", _WITHOUT_TRIAL
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         touched = {"enable", "trial"} & {*change.to_set, *change.to_unset}
