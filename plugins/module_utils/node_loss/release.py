@@ -18,6 +18,8 @@ from ..core.wait import Deadline, despite_lost_answers
 from ..guests.guest import Guest
 from ..lease.losses import Affected, Pin
 from ..resources.backups.catalog import reason
+from ..resources.relations.picture import Picture
+from ..resources.relations.space import check_space
 from ..resources.replication import runs
 from ..view.replication import Job
 from .copies import Copies
@@ -32,6 +34,7 @@ class Release:
         self._api, self._view, self._state = outage.api, outage.view, ledger.state
         self._copies = Copies(outage)
         self._old_volumes = cache(partial(OldVolumes, outage, ledger))
+        self._full_nodes: set[str] = set()
 
     def run(self) -> None:
         nodes = list(self._outage.request.nodes)
@@ -67,7 +70,8 @@ class Release:
             return
         if guest and guest.node in affected.outdated:
             self._note_failover(guest, affected)
-        for node in list(affected.outdated):
+        outdated = list(affected.outdated)
+        for node in outdated:
             if guest is None or node not in self._outage.members or self._set_aside(guest, node):
                 with self._ledger.editing():
                     affected.outdated.remove(node)
@@ -76,11 +80,28 @@ class Release:
         # only the guest's node knows the target of a job that Proxmox has yet to turn around
         targets = {job.id: job.target for job in self._outage.list_jobs_on(guest.node)} if guest else {}
         for job_id in [job_id for job_id in affected.jobs if targets.get(job_id) not in affected.outdated]:
-            if job_id in targets:
+            if guest and job_id in targets:
+                if not self._has_room(guest, targets[job_id], is_set_aside=targets[job_id] in outdated):
+                    continue
                 change = wording.item("resume", job_id, kind="replication job")
                 self._ledger.make(change, partial(runs.resume, self._api, [job_id]))
             with self._ledger.editing():
                 affected.jobs.remove(job_id)
+
+    def _has_room(self, guest: Guest, node: str, *, is_set_aside: bool) -> bool:
+        """The old volumes keep their space, and the job sends everything again."""
+        picture = Picture.of_config(guest, self._view.read_settings(guest))
+        replicas = [] if is_set_aside else self._view.find_replica_volumes(node, guest.vmid)
+        disks = [disk for disk in picture.list_own_disks() if disk.replicate and disk.volume not in replicas]
+        for obstacle in check_space(self._view, guest, picture.copy_to(node, disks)):
+            problem = f"the new replica of {guest.title}: {obstacle.text}"
+            if obstacle.is_certain:
+                hint = "Its replication stays paused. Free some space, such as that of the old volumes, and run again"
+                self._ledger.leave_unfinished(guest.vmid, problem, hint)
+                self._full_nodes.add(node)
+                return False
+            self._ledger.warn(problem, "Free some space, such as that of the old volumes")
+        return True
 
     def _note_failover(self, guest: Guest, affected: Affected) -> None:
         """HA may have put the guest back on its old volumes. The node that it came from then has all that it wrote since."""
@@ -109,6 +130,8 @@ class Release:
 
     def _is_ready(self, node: str) -> bool:
         """Return whether HA may move guests to a node. A container would be down during the whole first replication."""
+        if node in self._full_nodes:
+            return False
         for guest in self._state.guests.values():
             if node in guest.outdated or (guest.origin == node and (guest.parked or guest.ha_state)):
                 return False

@@ -17,7 +17,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.obj
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
 from ansible_collections.baremetal.proxmox.plugins.modules import resources
 from pvestandin import faults
-from pvestandin.storage import records
+from pvestandin.storage import records, space
 
 from .lost_node import fixture_site  # noqa: F401
 
@@ -132,6 +132,20 @@ def test_the_holds_stay_while_the_volumes_cannot_be_set_aside(site):
     site.has_zfs = False
     assert "cannot be set aside" in site.recover()["warnings"][0]
     assert (site.job("101-0")["disable"], resource(site, 101)["failback"]) == (1, 0)
+
+
+def test_the_holds_stay_while_the_new_replica_does_not_fit(site):
+    with_failed_over_guest(site)
+    site.recover()
+    site.set_offline()
+    site.write(space.FILE, json.dumps({"tank": 1}))
+    result = site.recover()
+    assert result["failed"] and "the new replica of VM 101 web: it needs" in result["msg"]
+    assert result["kept"]["pve3"]
+    assert (site.job("101-0")["disable"], resource(site, 101)["failback"]) == (1, 0)
+    site.write(space.FILE, "{}")
+    assert site.recover().get("msg") is None
+    assert not site.job("101-0").get("disable")
 
 
 def test_a_job_that_always_led_to_the_node_is_left_alone(site):
