@@ -124,6 +124,7 @@ class Faults:
         self._end_outages(lambda fault, _began: fault["lasts"] == "until a task ends")
 
     def after_run(self):
+        self.armed.clear()
         self.world.deaf_guests, self.world.can_start_guests = set(), True
         self.world.filled_for_run.clear()
         self._end_outages(lambda _fault, _began: True)
