@@ -4,8 +4,8 @@ version: 3
 images:
   base_image: {name: fedora:44}
 dependencies:
-  python_interpreter: {package_system: python3, python_path: /usr/bin/python3}
-  ansible_core: {package_pip: "ansible-core>=2.17,<2.23"}
+  python_interpreter: {package_system: python3.15, python_path: /usr/bin/python3.15}
+  ansible_core: {package_pip: "ansible-core>=2.22.1"}
   ansible_runner: {package_pip: ansible-runner}
   # It brings its own lists of Python and system packages
   galaxy:

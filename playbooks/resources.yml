@@ -146,7 +146,6 @@
         {{ lookup('baremetal.proxmox.decided', 'resources.keeper') if 'access' in __pve_phases else inventory_hostname }}
       run_once: true
       register: pve_access_result
-      no_log: "{{ lookup('baremetal.proxmox.due', 'resources.secret') }}"
       tags: [always]
 
     - name: Test new and changed notification targets

@@ -19,7 +19,7 @@ import forked_playbook
 from canaries import found_in
 
 ROOT = Path(__file__).resolve().parents[1]
-# results as a callback gets them, whole; up to Ansible 2.18 they are in _result
+# results as a callback gets them, whole
 _CALLBACK = """
 import json, os
 from ansible.plugins.callback import CallbackBase
@@ -30,7 +30,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_NAME = "dump"
 
     def _dump(self, result, failed):
-        told = dict(result.result if hasattr(result, "result") else result._result)
+        told = dict(result.result)
         with open(os.environ["DUMP"], "a") as file:
             print(json.dumps({**told, "failed": failed}, default=str), file=file)
 
@@ -140,7 +140,6 @@ def run(
     watch.close()
     output = done.stdout + done.stderr
     assert [line.strip()[:300] for line in output.splitlines() if found_in(line)] == []
-    # `make test-ansible` does not see the log of these runs
     assert [line for line in output.splitlines() if "[DEPRECATION WARNING]" in line] == []
     assert watch.rounds > 5
     assert watch.found == set()
@@ -171,7 +170,7 @@ def _settings(directory: Path) -> dict[str, str]:
         "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
         "ANSIBLE_LOCAL_TEMP": str(directory / "local"),
         "ANSIBLE_NOCOLOR": "1",
-        # newer releases of ansible-core return the arguments only on request
+        # Ansible returns the arguments only on request
         "ANSIBLE_INJECT_INVOCATION": "1",
         "ANSIBLE_PIPELINING": "1",
         "ANSIBLE_LOG_PATH": str(directory / "log"),

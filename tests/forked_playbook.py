@@ -1,7 +1,7 @@
 """Runs ansible-playbook as a fork of a process that has done the imports, which are most of the time of a short run.
 
-Each run has a process of its own, but all have the same ID for the lock of a cluster. A test of that lock, of Ansible's start or
-of another release of Ansible starts the command itself.
+Each run has a process of its own, but all have the same ID for the lock of a cluster. A test of that lock or of Ansible's start
+starts the command itself.
 """
 
 from __future__ import annotations

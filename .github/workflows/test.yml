@@ -28,22 +28,13 @@ jobs:
           python-version-file: .python-version
       - run: make --keep-going test-all
 
-  make:
-    name: make ${{ matrix.target }}
+  long:
+    name: make test-long
     runs-on: ubuntu-24.04
     timeout-minutes: 120
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - {target: test-long, image: 'python:3.15-bookworm'}
-          - {target: test-ansible ANSIBLE=2.17, image: 'debian:12'}
-          - {target: test-ansible ANSIBLE=2.19, image: 'debian:12'}
-          # needs Python 3.13
-          - {target: test-ansible ANSIBLE=2.22, image: 'debian:13'}
     # The Makefile installs Debian packages, and the rack needs namespaces, cgroups and loop devices
     container:
-      image: ${{ matrix.image }}
+      image: python:3.15-bookworm
       options: --init --privileged --cgroupns=host
       volumes:
         - /dev:/dev
@@ -58,4 +49,4 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - run: make --keep-going ${{ matrix.target }}
+      - run: make --keep-going test-long

@@ -31,10 +31,7 @@
           - tests/contracts/test_process_group.py
         chdir: "{{ root }}"
       changed_when: false
-      when:
-        - lookup('ansible.builtin.env', 'RACK_RELEASE') == 'trixie'
-        # The fakes use ansible.module_utils.testing
-        - ansible_version.full is version('2.19', '>=')
+      when: lookup('ansible.builtin.env', 'RACK_RELEASE') == 'trixie'
 
     - name: Upgrade a node, and then recover from its loss
       ansible.builtin.command:

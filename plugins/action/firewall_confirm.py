@@ -23,7 +23,7 @@ class ActionModule(WithoutFacts):
         if self._task.check_mode:
             return {**result, "changed": False, "skipped": True, "msg": "no change to confirm"}
         timeout = int(self._task.args.get("timeout", 45))
-        # The key invocation tells a refusal from a broken connection. Newer releases of Ansible return it only on request.
+        # The key invocation tells a refusal from a broken connection. Ansible returns it only on request.
         variables = {**(task_vars or {}), "ansible_inject_invocation": True}
         host = variables.get("inventory_hostname", "the node")
         return {**result, **self._reconnect(variables, host, timeout)}

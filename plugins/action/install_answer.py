@@ -63,7 +63,7 @@ class ActionModule(ActionBase):
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         _result, given = self.validate_argument_spec(SPEC)
-        # since ansible-core 2.19, even numbers are wrapped
+        # Ansible wraps even numbers
         given = plain(given)
         directory = _state_directory(given["directory"], given["host"])
         try:

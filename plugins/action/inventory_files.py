@@ -104,7 +104,7 @@ class ActionModule(ActionBase):
         for group, names in arguments["groups"].items():
             groups[str(group)] = [_machine(str(name), hostvars[name], arguments) for name in names if name not in lost]
         draft = inventory.Draft(groups)
-        refused = gathered.make_valid(draft, self._loader, variables.get("omit"))
+        refused = gathered.make_valid(draft, self._loader)
         return draft.files(project=in_project), [*_notes(groups, lost), *refused]
 
     def _require_no_damage(self, directory: Path, made: dict[str, str], prefix: str) -> None:
@@ -273,7 +273,7 @@ def _has_url_secret(variable: str, value: object) -> bool:
 
 
 def _data(value: Any) -> Any:
-    """Plain data: since ansible-core 2.19, even numbers are wrapped."""
+    """Plain data: Ansible wraps even numbers."""
     return json.loads(json.dumps(plain(value)))
 
 

@@ -30,7 +30,7 @@ class ActionModule(WithoutFacts):
             return {**result, "changed": False, "skipped": True, "msg": "no change to confirm"}
         transaction = self._task.args.get("transaction") or {}
         timeout = int(transaction.get("timeout", 60))
-        # The key invocation tells a refusal from a broken connection. Newer releases of Ansible return it only on request.
+        # The key invocation tells a refusal from a broken connection. Ansible returns it only on request.
         variables = {**(task_vars or {}), "ansible_inject_invocation": True}
         deadline = time.monotonic() + timeout + GRACE
         answer = self._reconnect(lambda: self._ask(variables, look=True), deadline)

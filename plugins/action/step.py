@@ -151,14 +151,8 @@ class ActionModule(RecordsSteps):
         return hints.with_variables(step.module, call.arguments, answer, step.id)
 
     def _with_defaults(self, module: str, arguments: dict[str, Any]) -> dict[str, Any]:
-        """The keyword module_defaults, as Ansible's own action C(package) applies it in each release."""
-        task = self._task
-        if hasattr(module_common, "_apply_action_arg_defaults"):
-            return dict(module_common._apply_action_arg_defaults(module, task, arguments, self._templar))
-        groups = task._parent._play._action_groups
-        apply = module_common.get_action_args_with_defaults
-        found = apply(module, arguments, task.module_defaults, self._templar, action_groups=groups)
-        return {name: value for name, value in found.items() if value != self._templar.available_variables["omit"]}
+        """The keyword module_defaults, as Ansible's own action C(package) applies it."""
+        return dict(module_common._apply_action_arg_defaults(module, self._task, arguments, self._templar))
 
 
 def _done(step: Step, call: Call, answer: Data) -> list[str]:

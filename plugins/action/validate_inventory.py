@@ -60,7 +60,6 @@ class ActionModule(ActionBase):
                 arguments=context.CLIARGS.get("extra_vars") or (),
                 skipped=variables.get("ansible_skip_tags") or (),
                 prefixes=arguments["prefixes"],
-                omit=variables.get("omit"),
             )
         )
         if awx.ignores_host_keys(hostvars[name] for name in (*arguments["hosts"], *variables["groups"].get("pbs", ()))):

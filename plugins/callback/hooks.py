@@ -27,7 +27,7 @@ from ansible.plugins.callback import CallbackBase
 
 from ..module_utils.node.private_paths import PrivatePaths
 from ..plugin_utils.common import ledger
-from ..plugin_utils.common.task_output import STEP, ends_loop, task_of, title, values_of
+from ..plugin_utils.common.task_output import STEP, ends_loop, title
 from ..plugin_utils.history.steps import count_rescues
 from ..plugin_utils.hooks import definitions, journal, private_files, results
 from ..plugin_utils.hooks.facts import PreviewedFacts
@@ -140,8 +140,8 @@ class CallbackModule(CallbackBase):
         if not self.hook:
             return
         if definitions.module_of(self.task) not in ("include_vars", "set_fact"):
-            self.missing_facts.note_result(values_of(result))
-        if values_of(result).get("changed"):
+            self.missing_facts.note_result(result.result)
+        if result.result.get("changed"):
             self._add(result, CHANGED, _item(result))
         elif self._is_held(result) or any(results.lacks_check_mode(item.result) for item in self._rounds(result)):
             self._add(result, UNPREDICTED, _item(result))
@@ -158,7 +158,7 @@ class CallbackModule(CallbackBase):
         rescued = count_rescues(self.task) > (1 if self.hook["preview"] else 0)
         ignored = ignore_errors and self.task.ignore_errors != _FAILURES_ARE_LINES
         excused = self.hook["preview"] and self._needs_real_run(result)
-        if excused or not ignored or values_of(result).get("changed"):
+        if excused or not ignored or result.result.get("changed"):
             self._add(result, FAILED, _item(result, failed=True), fatal=not (rescued or ignored or excused))
             if self.hook["preview"]:
                 self.outcomes[-1].ends_hook = not (ignore_errors or rescued)
@@ -170,8 +170,8 @@ class CallbackModule(CallbackBase):
 
     def _needs_real_run(self, result: Any) -> bool:
         """Ansible refuses C(async) in check mode, and tests C(until) even against a module that has not run."""
-        says_so = "check mode" in str(values_of(result).get("msg", ""))
-        return bool(task_of(result).check_mode and (self.task.until or self.task.async_val or says_so))
+        says_so = "check mode" in str(result.result.get("msg", ""))
+        return bool(result.task.check_mode and (self.task.until or self.task.async_val or says_so))
 
     def _lacks_check_mode(self, result: Any) -> bool:
         rounds = self.items.get(_host(result)) or [_item(result, skipped=True)]
@@ -185,7 +185,7 @@ class CallbackModule(CallbackBase):
         return self.items.get(_host(result)) or [_item(result)]
 
     def _has_no_log(self, result: Any) -> bool:
-        return any("censored" in told for told in (values_of(result), *(item.result for item in self._rounds(result))))
+        return any("censored" in told for told in (result.result, *(item.result for item in self._rounds(result))))
 
     def _touches(self, result: Any, test: Callable[[str, private_files.Arguments, PrivatePaths], bool]) -> bool:
         """Return whether any of its rounds passes a test for private files."""
@@ -206,7 +206,7 @@ class CallbackModule(CallbackBase):
         """No worker has traced a task that sets C(diff) itself."""
         if traced := journal.get_inputs(_host(result), self.number):
             return traced
-        variables = self.play.get_variable_manager().get_vars(play=self.play, host=_host_of(result), task=self.task)
+        variables = self.play.get_variable_manager().get_vars(play=self.play, host=result.host, task=self.task)
         variables["ansible_search_path"] = self.task.get_search_path()
         return Tracer(journal.get_definition(), variables, self.play.get_loader()).trace()
 
@@ -225,7 +225,7 @@ class CallbackModule(CallbackBase):
 
     def _add(self, result: Any, state: str, whole: results.Item, *, fatal: bool = False) -> None:
         host, hook, task = _host(result), self.hook, self.task
-        simulated = bool(task_of(result).check_mode)
+        simulated = bool(result.task.check_mode)
         if hook["preview"]:
             self._count_prediction(result, simulated=simulated)
         elif state != UNPREDICTED:
@@ -235,7 +235,7 @@ class CallbackModule(CallbackBase):
         outcome = Outcome(host, hook["step"], hook["text"], hook["name"], title(task), state, int(time.time()))
         outcome.fatal = fatal
         self._describe(outcome, result, whole)
-        if hook["preview"] and values_of(result).get("changed") and not simulated:
+        if hook["preview"] and result.result.get("changed") and not simulated:
             outcome.has_run = True
             journal.mark_changed(journal.PREVIEW)
         self.outcomes.append(outcome)
@@ -264,23 +264,18 @@ class CallbackModule(CallbackBase):
 
     def _count_prediction(self, result: Any, *, simulated: bool) -> None:
         """Ansible's statistics count it as a change."""
-        if simulated and values_of(result).get("changed"):
+        if simulated and result.result.get("changed"):
             self.predicted[_host(result)] += 1
             ledger.put_predicted(self.predicted)
 
 
 def _host(result: Any) -> str:
-    return str(_host_of(result).get_name())
-
-
-def _host_of(result: Any) -> Any:
-    """The public name exists since ansible-core 2.19."""
-    return result.host if hasattr(result, "host") else result._host
+    return str(result.host.get_name())
 
 
 def _item(result: Any, **state: bool) -> results.Item:
     """Ansible removes the state from the result that a callback gets."""
-    task, told = task_of(result), {**values_of(result), **state}
+    task, told = result.task, {**result.result, **state}
     # no_log hides why a task was skipped, but its keywords are only templated once its condition holds
     if "censored" in told and not isinstance(task.diff, bool):
         told["skip_reason"] = "condition"

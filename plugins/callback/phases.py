@@ -52,9 +52,7 @@ from ..plugin_utils.common.task_output import (
     only_asked,
     outcome,
     printable,
-    task_of,
     title,
-    values_of,
 )
 from ..plugin_utils.validation.files import unreadable
 
@@ -259,14 +257,14 @@ class CallbackModule(Default):
             super().v2_runner_item_on_ok(result)
         else:
             self._ok(result)
-            if "progress" in values_of(result):
+            if "progress" in result.result:
                 # items that take long are shown as they end
                 running = self.running.task
                 self._flush()
                 self.running.task = running
 
     def _ok(self, result: Any) -> None:
-        if values_of(result).get("changed") and not is_preview(result):
+        if result.result.get("changed") and not is_preview(result):
             self.state = "changed" if self.state == "ok" else self.state
         self.verdict = get_verdict(result) or self.verdict
         self.output.add(self.host_label(result), result)
@@ -275,12 +273,12 @@ class CallbackModule(Default):
         if C.ACTION_WARNINGS:
             self.output.take_warnings(self.host_label(result), result)
         # deprecations
-        self._handle_warnings(values_of(result))
+        self._handle_warnings(result.result)
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         if self.verbose:
             super().v2_runner_on_skipped(result)
-        elif "__pve_builds" in str(values_of(result).get("false_condition")):
+        elif "__pve_builds" in str(result.result.get("false_condition")):
             self.left_out = True
 
     def v2_runner_item_on_skipped(self, result: Any) -> None:
@@ -316,9 +314,9 @@ class CallbackModule(Default):
     def _failed(self, result: Any, state: str) -> None:
         if state != "failed" and is_preview(result):
             return
-        told = values_of(result)
-        if "censored" in told and hasattr(self, "_handle_exception"):
-            # since ansible-core 2.19, this has the message without the secrets
+        told = result.result
+        if "censored" in told:
+            # this has the message without the secrets
             self._handle_exception(told)
         self._warn(result)
         # a rescue may follow, so only the end of the run tells whether it failed
@@ -329,13 +327,13 @@ class CallbackModule(Default):
     def v2_on_file_diff(self, result: Any) -> None:
         if is_preview(result):
             return
-        told = values_of(result)
-        rows = told["results"] if task_of(result).loop and "results" in told else [told]
+        told = result.result
+        rows = told["results"] if result.task.loop and "results" in told else [told]
         if not self.verbose and any(one.get("changed") and one.get("diff") for one in rows):
             self._flush()
             self._heading()
             # which would print it otherwise
-            self._last_task_banner = task_of(result)._uuid
+            self._last_task_banner = result.task._uuid
         super().v2_on_file_diff(result)
 
     # -- output

@@ -90,8 +90,8 @@ class CallbackModule(CallbackBase):
         self.output.take_warnings(self.host_label(result), result)
         if task_output.ends_loop(result) or task_output.only_asked(result) or task_output.is_preview(result):
             return
-        if task_output.task_of(result).action == task_output.VALIDATION:
-            self.errors += task_output.values_of(result).get("errors", ())
+        if result.task.action == task_output.VALIDATION:
+            self.errors += result.result.get("errors", ())
         self.errors += self.failures.add(self.host_label(result), result, state)
 
     def _end_task(self) -> None:

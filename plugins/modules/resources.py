@@ -14,7 +14,7 @@ description:
     M(baremetal.proxmox.acl). This takes one remote execution instead of one per module.
   - The order in O(config) does not matter. Resources that others refer to are created first and removed last.
   - All items are validated before anything is changed.
-  - The result has the secrets of new API tokens without C(secret_file). Before ansible-core 2.17.6, set C(no_log) on the task.
+  - The result has the secrets of new API tokens without C(secret_file).
 options:
   tracking:
     description:

@@ -196,7 +196,7 @@ class Rig:
             while True:
                 try:
                     answer = self._ask(connection, "GET", path, None, headers)
-                except (ConnectionError, ssl.SSLEOFError):
+                except ConnectionError, ssl.SSLEOFError:
                     # The server closes a connection after five silent seconds, which a busy machine can cause
                     connection.close()
                     answer = self._ask(connection, "GET", path, None, headers)

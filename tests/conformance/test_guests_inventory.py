@@ -72,7 +72,7 @@ def test_the_guests_of_a_cluster(nodes: rig.Rig, tmp_path: Path) -> None:
     (tmp_path / "lab.guests.yml").write_text("plugin: baremetal.proxmox.guests\naddresses: agent\nstrict: true\n")
     done = inventory(tmp_path, playing.by_token(nodes), "--list")
     assert done.returncode == 0, done.stderr
-    # ansible-core 2.19 marks all texts that are no templates
+    # Ansible marks all texts that are no templates
     found = json.loads(done.stdout, object_hook=lambda value: value.get("__ansible_unsafe", value))
     hosts = found["_meta"]["hostvars"]
     assert {name: host["ansible_host"] for name, host in hosts.items()} == {"web": "192.0.2.10", "dns": "192.0.2.53"}

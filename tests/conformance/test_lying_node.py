@@ -84,7 +84,6 @@ class Liar:
             {"ansible.builtin.import_playbook": str(PLAYBOOKS / one)} if isinstance(one, str) else one for one in plays
         ]
         (self.directory / "play.yml").write_text(yaml.safe_dump(book))
-        # `make test-ansible` runs this with other releases
         done = playing.run(self.directory, "play.yml", "-i", "hosts.yml", "-v", forked=False)
         return done.stdout + done.stderr
 

@@ -101,8 +101,7 @@ def test_others_changes_are_refused(node: rig.Rig, tmp_path: Path) -> None:
     assert status == 200, reason
     vnets = [*LISTS["pve_sdn_vnets"], {"vnet": "db", "zone": "lan", "tag": 31}]
     output = play(node, tmp_path, fails=True, pve_sdn_vnets=vnets)
-    # ansible-core 2.17 quotes the message and breaks its lines
-    assert "zone 'theirs' new. Nothing was changed." in " ".join(output.split()).replace("''", "'")
+    assert "zone 'theirs' new. Nothing was changed." in output
     assert "db" not in (node.pve / "sdn/vnets.cfg").read_text()
     play(node, tmp_path, pve_sdn_vnets=vnets, pve_sdn_apply_pending=True)
     assert running(node)["zones"] == ["deep", "inner", "lan", "theirs"]

@@ -31,7 +31,6 @@ SKIPPED = ("preflight", "base", "network", "host", "cluster", "certificate", "ce
 SKIPPED += ("alerts", "security", "verify", "report")
 MODULES = Path(__file__).with_name("modules.yml")
 _INHERITED = ("check_mode", "ignore_unreachable", "any_errors_fatal", "run_once", "delegate_to")
-_OMIT = "__omit_place_holder__"
 _JINJA = jinja2.Environment(undefined=jinja2.ChainableUndefined)
 _JINJA.tests["changed"] = lambda result: bool(result.get("changed"))
 _NUMBERS = itertools.count(1)
@@ -85,7 +84,7 @@ class Playbook:
     def __init__(self, hosts, directory, extra, *, check=False, limit=None):
         self.check, self.limit, self.extra, self.loader = check, limit, extra, DataLoader()
         self.groups = {"all": list(hosts), "pve": list(hosts), "ungrouped": []}
-        common = {"groups": self.groups, "omit": _OMIT, "inventory_dir": str(directory), "ansible_check_mode": check}
+        common = {"groups": self.groups, "inventory_dir": str(directory), "ansible_check_mode": check}
         common |= {
             "ansible_inventory_sources": [str(directory)],
             "ansible_run_tags": ["all"],

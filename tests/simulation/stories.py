@@ -62,7 +62,7 @@ class Run:
     before: State
     after: State
     is_calm: bool
-    previous: "Run | None"
+    previous: Run | None
     limit: str | None
     has_new_nodes: bool
     has_steady_nodes: bool

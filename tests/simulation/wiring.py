@@ -118,7 +118,7 @@ class Wiring:
                 if not fails and halfway.can_be_killed(kind) and self.faults.take("task is killed"):
                     halfway.kill(self.world, kind, arguments)
                 tasks.run({**job, "fail": "got timeout" if fails else None, "foreground": False})
-            except (halfway.WorkerKilled, Failure):
+            except halfway.WorkerKilled, Failure:
                 print("killed")
         if error := re.search(r"TASK ERROR: (.*)", task.log.read_text()):
             self.world.incidents.rejected.append(f"{kind} {ident}: {error[1]}")

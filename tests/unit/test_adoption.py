@@ -40,7 +40,7 @@ def gather(tmp_path):
 
     def run(*machines):
         draft = Draft({"pve": machines})
-        notes = make_valid(draft, DataLoader(), None if hasattr(template, "trust_as_template") else "__omit__")
+        notes = make_valid(draft, DataLoader())
         for name, text in draft.files().items():
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_text(text)
@@ -189,7 +189,7 @@ def test_key_with_an_absurd_number_is_no_link():
 def test_notes_of_a_guest_are_read_back_unchanged(text):
     draft = Draft({"pve": [machine(1, {}, {"pve_guest_vms": [{"vmid": "100", "description": text}]})]})
     assert make_valid(draft, DataLoader()) == []
-    written = DataLoader().load(getattr(template, "trust_as_template", str)(draft.files()["group_vars/pve/guest.yml"]))
+    written = DataLoader().load(template.trust_as_template(draft.files()["group_vars/pve/guest.yml"]))
     assert Values("oak1", written, DataLoader())["pve_guest_vms"][0]["description"] == text
 
 

@@ -1,4 +1,4 @@
-"""What the collection uses of Ansible without a public API. `make test-ansible` runs this with other releases."""
+"""What the collection uses of Ansible without a public API."""
 
 import inspect
 import json
@@ -12,10 +12,11 @@ import pytest
 from ansible.executor import module_common
 from ansible.inventory.host import Host
 from ansible.inventory.manager import InventoryManager
+from ansible.module_utils import secrets as registry
+from ansible.module_utils._internal import _messages
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.playbook.block import Block
-from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 from ansible.plugins.action import ActionBase
 from ansible.plugins.callback.default import CallbackModule
@@ -102,12 +103,8 @@ def test_task_knows_whether_it_is_rescued():
 
 
 def test_step_can_apply_module_defaults():
-    if hasattr(module_common, "_apply_action_arg_defaults"):
-        names = inspect.signature(module_common._apply_action_arg_defaults).parameters
-        assert list(names) == ["action", "task", "action_args", "templar"]
-    else:
-        assert "action_groups" in inspect.signature(module_common.get_action_args_with_defaults).parameters
-        assert Play()._action_groups == {}
+    names = inspect.signature(module_common._apply_action_arg_defaults).parameters
+    assert list(names) == ["action", "task", "action_args", "templar"]
 
 
 def test_actions_can_override_the_execution():
@@ -189,28 +186,24 @@ def test_confirmations_report_a_refusal_at_once(tmp_path):
 def test_controller_gets_no_word_to_mask_everywhere():
     code = MODULE.partition("class Probe")[0] + (
         "module = Module(dict.fromkeys(['path', 'token'], {'no_log': True}))\n"
-        "module.exit_json(name='alerts-chat', url='/chat', tracks=hasattr(module, '_new_secrets'))"
+        "module.exit_json(name='alerts-chat', url='/chat')"
     )
     given = json.dumps({"ANSIBLE_MODULE_ARGS": {"path": "chat", "token": "7f3a-91bc-44de"}})
     done = subprocess.run([sys.executable, "-c", code], input=given, capture_output=True, text=True, check=True)
     result = json.loads(done.stdout)
     assert (result["name"], "chat" in result["url"]) == ("alerts-chat", False)
-    assert result.get("_ansible_new_secrets") == (["7f3a-91bc-44de"] if result["tracks"] else None)
+    assert result["_ansible_new_secrets"] == ["7f3a-91bc-44de"]
 
 
 def test_the_text_of_a_warning_object_is_reworded():
-    messages = pytest.importorskip(
-        "ansible.module_utils._internal._messages", reason="warnings are strings before 2.19"
-    )
-    warning = messages.WarningSummary(event=messages.Event(msg="Set serial to 1"))
+    warning = _messages.WarningSummary(event=_messages.Event(msg="Set serial to 1"))
     answer = hints.with_variables("bmc", {}, {"warnings": [warning]})
     assert answer == {"warnings": ["Set pve_install_serial to 1"]}
 
 
 def test_a_secret_of_one_test_does_not_reach_the_next():
-    secrets = pytest.importorskip("ansible.module_utils.secrets", reason="Ansible keeps no secrets before 2.22")
     for _ in range(2):
-        secrets.register_secret("approval")
-        assert "approval" not in secrets.mask_secrets("without an approval")
+        registry.register_secret("approval")
+        assert "approval" not in registry.mask_secrets("without an approval")
         known_secrets.forget()
-        assert secrets.mask_secrets("without an approval") == "without an approval"
+        assert registry.mask_secrets("without an approval") == "without an approval"

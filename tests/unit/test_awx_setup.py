@@ -19,7 +19,7 @@ from ansible_collections.baremetal.proxmox.plugins.lookup import awx_template
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import project
 from site_playbook import ROOT
 
-TRUSTED = {"trusted_as_template": True} if hasattr(template, "trust_as_template") else {}
+TRUSTED = {"trusted_as_template": True}
 
 
 OWN = {"variable": "ticket", "question_name": "Ticket {{ number }}", "type": "text", "required": True}
@@ -104,7 +104,7 @@ def test_empty_rule_removes_its_schedule(rule: str | None) -> None:
 
 
 def test_inventory_sync_finds_the_collection_of_the_image() -> None:
-    """AWX only sets ANSIBLE_COLLECTIONS_PATHS for it, which ansible-core 2.19 has dropped."""
+    """AWX only sets ANSIBLE_COLLECTIONS_PATHS for it, which Ansible ignores."""
     settings = configparser.ConfigParser()
     settings.read(ROOT / "ansible.cfg")
     assert "/usr/share/ansible/collections" in settings["defaults"]["collections_path"].split(":")

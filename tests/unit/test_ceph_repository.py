@@ -37,7 +37,7 @@ def test_members_and_joining_nodes_get_the_installed_release(name, mirror, relea
     )
     play = {"inventory_hostname": name, "hostvars": hosts, "ansible_play_hosts": list(hosts), "__pve_background": early}
     if mirror:
-        trusted = getattr(template, "trust_as_template", str)
+        trusted = template.trust_as_template
         play["pve_ceph_repository_url"] = trusted("https://mirror.example.org/ceph-{{ pve_ceph_release }}")
         play["pve_ceph_release"] = "squid"
     [call] = task(Run(hosts[name] | play, DataLoader()), "ceph.repository").calls

@@ -23,7 +23,7 @@ def test_the_context_has_the_collection_and_what_it_needs(tmp_path):
         return done.stdout
 
     run("ansible-builder", "create", "--context", tmp_path, "--output-filename", "Containerfile", cwd=ROOT)
-    assert 'PYPKG="python3"' in (tmp_path / "Containerfile").read_text()
+    assert 'PYPKG="python3.15"' in (tmp_path / "Containerfile").read_text()
     run("ansible-galaxy", "collection", "install", "--offline", "-r", "requirements.yml", "-p", collections)
     needs = run(sys.executable, "scripts/introspect.py", "introspect", collections)
     assert [name for name in ("proxmoxer", "sushy", "pyghmi", "openssh-clients", "xorriso") if name not in needs] == []

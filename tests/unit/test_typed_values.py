@@ -22,7 +22,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.files
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Shared, Values
 from validate_in_process import judge
 
-trusted = getattr(template, "trust_as_template", str)
+trusted = template.trust_as_template
 ONE, TWO = "ssh-ed25519 AAAAC3one Smith, Al", 'from="a,b" ssh-rsa AAAAB3two ops'
 CONTAINER = "name: dns, kind: container, vmid: 310, image: 'local:vztmpl/debian.tar.zst'"
 
@@ -280,10 +280,10 @@ def test_limits(tmp_path):
 
 
 def test_null_stays_and_omit_is_left_out():
-    omit, known = trusted("{{ omit }}"), {} if hasattr(template, "trust_as_template") else {"omit": "__omit_1"}
-    assert read("pve_datacenter_options", {"keyboard": None, "language": omit}, **known) == {"keyboard": None}
-    assert read("pve_host_timezone", omit, **known) is None
-    assert read("pve_backup_storages", omit, **known) == []
+    omit = trusted("{{ omit }}")
+    assert read("pve_datacenter_options", {"keyboard": None, "language": omit}) == {"keyboard": None}
+    assert read("pve_host_timezone", omit) is None
+    assert read("pve_backup_storages", omit) == []
 
 
 @pytest.mark.parametrize(

@@ -32,7 +32,6 @@ def judge(
             loader=loader,
             partial=partial,
             extra=extra or {},
-            omit=manager.get_vars().get("omit"),
             skipped=[argument.partition("=")[2] for argument in arguments if argument.startswith("--skip-tags=")],
         )
     )

@@ -95,9 +95,8 @@ class Change:
 class Declared(dict[str, Any]):
     """A result, or an entry of its list C(changes), with the changes that it stands for. Playbooks get a plain dict."""
 
-    def __init__(self, values: Values | None = None, *changes: Change) -> None:
-        """Before 2.19, ansible-core calls this without arguments when it copies a result."""
-        super().__init__(values or {})
+    def __init__(self, values: Values, *changes: Change) -> None:
+        super().__init__(values)
         self.changes = changes
 
 

@@ -67,12 +67,11 @@ class Module(PreparedModule):
         # Ansible would replace these inside other words as well
         words = {secret for secret in self.no_log_values if is_word(secret)}
         self.no_log_values -= words
-        # since ansible-core 2.22, it masks only what it prints, and a registered result would keep the others
+        # Ansible masks only what it prints, and a registered result would keep the others
         result = dict(masked_inside(_replaced(kwargs, self.no_log_values), words, HIDDEN))
         # Its controller would replace the words inside all later output, and there is no public way to keep one back
-        tracker = getattr(self, "_new_secrets", None)
-        if words and tracker:
-            result["_ansible_new_secrets"] = sorted(tracker.flush() - words)
+        if words:
+            result["_ansible_new_secrets"] = sorted(self._new_secrets.flush() - words)
         return result
 
     def warn(self, warning: str, **options: Any) -> None:
@@ -88,7 +87,6 @@ def _spellings(secret: str) -> set[str]:
 
 
 def _replaced(value: Any, secrets: Collection[str]) -> Any:
-    """As ansible-core did before 2.22."""
     if isinstance(value, Mapping):
         return {name: _replaced(item, secrets) for name, item in value.items()}
     if isinstance(value, (list, tuple)):

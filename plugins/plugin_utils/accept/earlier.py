@@ -24,7 +24,7 @@ def read(text: str, source: str = "the file") -> Data:
         # everything that a comparison reads
         list(_worse(found, found))
         return {**found, "time": int(found["time"]), "cluster": str(found["cluster"])}
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         raise Invalid("not a result of accept.yml in JSON") from None
 
 

@@ -57,7 +57,7 @@ class ShowsProgress(ActionBase):
         while not ended.wait(SECONDS):
             try:
                 _code, output, _errors = connection.exec_command(f"cat {path}", sudoable=False)
-            except (AnsibleError, OSError):
+            except AnsibleError, OSError:
                 # the module's own connection reports it
                 return
             found = _TEXT.search(output)

@@ -32,15 +32,6 @@ _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 _ADDED = re.compile(r"_ansible_.*|ansible_(loop|loop_var|index_var)|(changed|failed)(_when_result)?|warnings|exception")
 
 
-def task_of(result: Any) -> Any:
-    """The public names exist since ansible-core 2.19."""
-    return result.task if hasattr(result, "task") else result._task
-
-
-def values_of(result: Any) -> Any:
-    return result.result if hasattr(result, "result") else result._result
-
-
 def title(task: Any) -> str:
     """The name of a task without its role."""
     return str(task.get_name()).rpartition(" : ")[2].strip()
@@ -58,24 +49,24 @@ def printable(text: str) -> str:
 
 def ends_loop(result: Any) -> bool:
     """Whether a result only repeats those of its items."""
-    return bool(task_of(result).loop) and "results" in values_of(result)
+    return bool(result.task.loop) and "results" in result.result
 
 
 def only_asked(result: Any) -> bool:
     """Whether a host has not answered a step that does without it. If that matters, a later task says so."""
-    task = task_of(result)
+    task = result.task
     asks = task.action == STEP and str(task.args.get("name")).endswith(("compare.read", ".others"))
-    return bool(asks and values_of(result).get("unreachable"))
+    return bool(asks and result.result.get("unreachable"))
 
 
 def get_verdict(result: Any) -> str:
     """Return the last line of a plan, if the task has worked it out."""
-    return str(values_of(result).get("last_line", "")) if task_of(result).action == STEP else ""
+    return str(result.result.get("last_line", "")) if result.task.action == STEP else ""
 
 
 def is_preview(result: Any) -> bool:
     """Whether it comes from a hook that runs in check mode for the plan, which shows it."""
-    task = task_of(result)
+    task = result.task
     hook = task.get_include_params().get("__pve_hook") if task.check_mode else None
     return isinstance(hook, Mapping) and bool(hook.get("preview"))
 
@@ -157,7 +148,7 @@ class TaskOutput:
     def add(self, host: str, result: Any) -> None:
         if is_preview(result):
             return
-        task, told = task_of(result), values_of(result)
+        task, told = result.task, result.result
         if task.action in DEBUG:
             lines = _debugged(task, told)
         elif task.action == STEP and "done" in told:
@@ -176,7 +167,7 @@ class TaskOutput:
 
     def take_warnings(self, host: str, result: Any) -> None:
         """Each callback has its own copy of a result."""
-        self._warnings += [(_machine(host), str(text)) for text in values_of(result).pop("warnings", None) or ()]
+        self._warnings += [(_machine(host), str(text)) for text in result.result.pop("warnings", None) or ()]
 
     def changes(self) -> list[str]:
         return [f"{names(hosts)}: {line}" for (line, _count), hosts in self._changes.items()]
@@ -208,8 +199,8 @@ class Failures:
 
     def add(self, host: str, result: Any, state: str) -> list[str]:
         """Return its lines, unless another host has failed in the same way. See C(repeated)."""
-        task = task_of(result)
-        reasons = _reasons(task, values_of(result))
+        task = result.task
+        reasons = _reasons(task, result.result)
         common = [repeats.without_host(_machine(host), line) for line in reasons]
         hosts = self._hosts.setdefault((state, title(task), *common), [])
         hosts.append(host)

@@ -36,7 +36,6 @@ class WithoutFacts(ActionBase):
             one for one in (result, *(parts.values() if isinstance(parts, dict) else ())) if isinstance(one, dict)
         ]
         if secrets := [one["secrets"] for one in results if one.get("secrets")]:
-            # since ansible-core 2.17.6; before, only no_log of the task counts
             result["_ansible_no_log"] = True
             if not self._task.no_log:
                 self._show_outcome((kwargs.get("task_vars") or {}).get("inventory_hostname", ""), result, secrets)

@@ -11,8 +11,5 @@ from ansible.parsing.dataloader import DataLoader
 
 def decrypted(path: str, loader: DataLoader) -> bytes:
     """The content of a file. Raises AnsibleError if it is missing, or if no password opens it."""
-    # public since ansible-core 2.19
-    if hasattr(loader, "get_text_file_contents"):
-        # Latin-1 keeps every byte, while Ansible has deprecated invalid UTF-8
-        return bytes(loader.get_text_file_contents(path, encoding="latin-1"), "latin-1")
-    return bytes(loader._get_file_contents(path)[0])
+    # Latin-1 keeps every byte, while Ansible has deprecated invalid UTF-8
+    return bytes(loader.get_text_file_contents(path, encoding="latin-1"), "latin-1")

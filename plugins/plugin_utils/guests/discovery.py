@@ -46,7 +46,7 @@ def listed(client: Client, connect: Callable[[], Client]) -> tuple[list[Row], Fa
 
 
 def _harmless(row: Row) -> Row:
-    """Before ansible-core 2.19, texts with braces are templates. Only a compromised node has any."""
+    """In a saved copy of the inventory, a text with braces may become a template. Only a compromised node has any."""
     return {name: re.sub("[{}]", "_", value) if isinstance(value, str) else value for name, value in row.items()}
 
 

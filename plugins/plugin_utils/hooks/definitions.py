@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -48,7 +47,7 @@ def texts(task: Task) -> list[str]:
     include = task.get_first_parent_include()
     while include is not None and hook_of(include):
         values.append(include.loop)
-        files += _files_of(include)
+        files.append(include.get_path().rpartition(":")[0])
         include = include.get_first_parent_include()
     encrypted = is_vaulted(values) or any(map(is_vault, files))
     return [*texts_in(values), *([_ENCRYPTED] if encrypted else [])]
@@ -101,13 +100,6 @@ def effects(task: Task) -> list[str]:
     if task.notify:
         names.append(_NOTIFIED)
     return names
-
-
-def _files_of(include: Task) -> Iterator[str]:
-    """Yield its own file, and the one that it names. Before ansible-core 2.19, a task in JSON does not know its file."""
-    yield include.get_path().rpartition(":")[0]
-    if name := include.args.get("_raw_params") or include.args.get("file"):
-        yield from (os.path.join(directory, str(name)) for directory in include.get_search_path())
 
 
 def sources(task: Task) -> Iterator[str]:

@@ -58,7 +58,7 @@ def render(source: object, variables: Mapping[str, Any], loader: DataLoader) -> 
     if not isinstance(source, str) or ("{{" not in source and "{%" not in source):
         return source
     templar = template.Templar(loader=loader, variables=variables)
-    return templar.template(getattr(template, "trust_as_template", str)(source))
+    return templar.template(template.trust_as_template(source))
 
 
 def render_arguments(
@@ -67,7 +67,7 @@ def render_arguments(
     """Return them without those that are omitted. Raises AnsibleError."""
     arguments: dict[str, object] = {}
     for name, value in written.items():
-        # each release of Ansible treats the real one in another way
+        # Ansible raises an error for the real one if it is the whole value
         rendered = render(value, {**variables, "omit": _OMITTED}, loader) if value is not None else _OMITTED
         if name in FREE_FORM and isinstance(rendered, Mapping):
             arguments |= rendered
@@ -226,7 +226,7 @@ class Tracer:
         for path in self._vaults:
             try:
                 content = self._loader.load_from_file(path)
-            except (AnsibleError, UnicodeError):
+            except AnsibleError, UnicodeError:
                 continue
             if isinstance(content, Mapping):
                 yield from map(str, content)

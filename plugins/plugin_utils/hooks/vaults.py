@@ -49,12 +49,5 @@ def texts_in(value: object) -> Iterator[str]:
 def templates_in(value: object) -> Iterator[str]:
     """Yield the texts that Ansible would template. Those that come from a host are none."""
     for one in leaves(value):
-        if isinstance(one, str) and _is_trusted(one):
+        if isinstance(one, str) and template.is_trusted_as_template(one):
             yield one
-
-
-def _is_trusted(text: str) -> bool:
-    """Since ansible-core 2.19, trusted texts are marked. Before, the others were."""
-    if hasattr(template, "is_trusted_as_template"):
-        return bool(template.is_trusted_as_template(text))
-    return not hasattr(text, "__UNSAFE__")

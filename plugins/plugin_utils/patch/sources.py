@@ -114,7 +114,7 @@ class Sources:
                 encrypted = text.startswith("$ANSIBLE_VAULT")
                 document = Document(file, read_text(file, self._loader) if encrypted else text, encrypted=encrypted)
                 self._roots[file] = Spot(document, document.root) if document.root else None
-            except (OSError, UnicodeError, yaml.YAMLError):
+            except OSError, UnicodeError, yaml.YAMLError:
                 # an inventory in another format
                 self._roots[file] = None
         return self._roots[file]

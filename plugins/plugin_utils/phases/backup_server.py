@@ -92,11 +92,6 @@ def due(host: Host) -> bool:
     return not host.run.settled("backup_server.site", "target_tests.server")
 
 
-@PHASE.decision
-def secret(host: Host) -> bool:
-    return bool(resources.shows_secrets(host, "pbs_server_tokens"))
-
-
 @PHASE.step("node_base", part_of="server_guest.create")
 def site(host: Host) -> Work:
     """Its guest did not exist in the phase base, and a recovery has no such phase."""

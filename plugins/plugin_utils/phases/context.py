@@ -26,7 +26,7 @@ Result = TypeVar("Result")
 SEEN, READ, OTHERS = "__pve_seen", "__pve_read", "__pve_others"
 POSTPONED = "__pve_postponed"
 # What the hosts of a play have in common, and hostvars lacks
-_OF_PLAY = ("hostvars", "omit", "ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "ansible_limit")
+_OF_PLAY = ("hostvars", "ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "ansible_limit")
 
 
 class Run:

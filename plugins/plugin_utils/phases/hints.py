@@ -63,14 +63,14 @@ def _with_texts(values: Data, modules: Collection[str]) -> Data:
         else:
             found[key] = _reworded(found[key], modules)
     if found.get("msg") != values.get("msg"):
-        # since ansible-core 2.19, it has a copy of the message, which is printed as well
+        # it has a copy of the message, which is printed as well
         found.pop("exception", None)
     return found
 
 
 def _reworded(message: object, modules: Collection[str]) -> object:
     if not isinstance(message, str):
-        # since ansible-core 2.19, a warning is an object. An action may still return a string in its place.
+        # A warning is an object. An action may still return a string in its place.
         original = getattr(getattr(message, "event", None), "msg", "")
         reworded = _reworded(original, modules)
         return message if reworded == original else reworded

@@ -56,7 +56,6 @@ def _list_errors(run: Run, variables: Mapping[str, Variables]) -> list[Finding]:
         groups=groups,
         hostvars=run.variables["hostvars"],
         loader=run.loader,
-        omit=run.variables.get("omit"),
     )
     return [finding for finding in validate(source).findings if not finding.warning]
 

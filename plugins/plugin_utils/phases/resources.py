@@ -9,9 +9,6 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible.module_utils.compat.version import LooseVersion
-from ansible.release import __version__
-
 from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.sdn.objects import TABLES as SDN_LISTS
 from ...module_utils.resources.tracking.grants import GRANTING
@@ -135,17 +132,6 @@ def _is_owner_away(host: Host) -> bool:
 @CLUSTER.decision
 def keeper(host: Host) -> str:
     return host.name if _is_owner_away(host) else _owner(host)
-
-
-@CLUSTER.decision
-def secret(host: Host) -> bool:
-    return shows_secrets(host, "pve_access_tokens")
-
-
-def shows_secrets(host: Host, variable: str) -> bool:
-    """Without secret_file, the result has the secrets of new tokens. Since ansible-core 2.17.6, the module hides them itself."""
-    old = LooseVersion(__version__) < LooseVersion("2.17.6")
-    return bool(old) and not all(one.get("secret_file") for one in host.values.get(variable, ()))
 
 
 def _without_tokens(host: Host) -> Work:

@@ -193,7 +193,7 @@ def _wanted_running(host: Host) -> set[str]:
         return set()
     try:
         items = guest.declared(host)
-    except (ProxmoxError, AnsibleError):
+    except ProxmoxError, AnsibleError:
         # the validation reports such an inventory, and the health checks have to work without it
         return set()
     wanted = (one for one in items if get_switch(one, "running") and "running" not in one.get("create_only", ()))

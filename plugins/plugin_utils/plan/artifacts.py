@@ -19,7 +19,7 @@ from .stored import FORMAT
 LIST = "proxmox_plan"
 # The same as one text, which arrives unchanged
 TEXT = "proxmox_plan_text"
-# Without it, ansible-core before 2.19 may turn the text into a list
+# Without it, the next job would read the text as a list
 _PREFIX = "json:"
 COMMIT = "proxmox_plan_commit"
 _TEXT_KEYS = ("step", "id", "host", "change", "action", "subject", "name")

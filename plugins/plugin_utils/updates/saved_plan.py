@@ -96,7 +96,7 @@ def is_plan_of_site(path: str) -> bool:
     file = Path(path).expanduser()
     try:
         lines = json.loads(file.read_bytes()) if file.is_file() else None
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
     if not isinstance(lines, list):
         return False

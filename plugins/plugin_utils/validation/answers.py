@@ -4,7 +4,7 @@
 
 """Restores the texts that were typed into a survey of AWX.
 
-AWX tags each text of the extra variables as C(!unsafe) (awx/main/utils/safe_yaml.py). Since 2.19, ansible-core ignores the quotes
+AWX tags each text of the extra variables as C(!unsafe) (awx/main/utils/safe_yaml.py). Ansible ignores the quotes
 of such a value: '' becomes null, '0110' 72, and 'on' true.
 """
 
@@ -66,7 +66,7 @@ def _restored(node: yaml.Node | None, value: object) -> object:
     if isinstance(node, yaml.ScalarNode) and _was_converted(node, value):
         return node.value
     if isinstance(node, yaml.SequenceNode) and isinstance(value, list) and len(node.value) == len(value):
-        return list(map(_restored, node.value, value))
+        return list(map(_restored, node.value, value, strict=True))
     if isinstance(node, yaml.MappingNode) and isinstance(value, dict):
         nodes = {key.value: inner for key, inner in node.value}
         return {key: _restored(nodes.get(str(key)), inner) for key, inner in value.items()}
@@ -80,5 +80,5 @@ def _was_converted(node: yaml.ScalarNode, value: object) -> bool:
         return False
     try:
         return bool(yaml.safe_load(node.value) == value)
-    except (yaml.YAMLError, ValueError):
+    except yaml.YAMLError, ValueError:
         return False

@@ -151,7 +151,7 @@ def _pairs(text: str) -> dict[str, str]:
         spaced = re.fullmatch(r"([^\s=]+)\s+=\s*([^=]*)", line)
         try:
             pairs = {spaced[1]: spaced[2]} if spaced else check_type_dict(line)
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             raise Invalid("expected a dictionary, found a string", "Write JSON, YAML or KEY=VALUE") from None
         if found.keys() & pairs.keys():
             raise Invalid("the text repeats a key", "Keep one of the lines")

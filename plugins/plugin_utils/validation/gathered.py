@@ -28,11 +28,11 @@ _OPTIONAL = {
 }
 
 
-def make_valid(draft: Draft, loader: DataLoader, omit: object = None) -> list[str]:
+def make_valid(draft: Draft, loader: DataLoader) -> list[str]:
     """Returns a note for each part that it has left out, and for each error that remains."""
     notes: list[str] = []
     while True:
-        source = _source(draft.files(), loader, omit)
+        source = _source(draft.files(), loader)
         errors = [one for one in validate(source).findings if not one.warning] if source.hosts else []
         # Leaving an item out may expose those that are built on it. If no error names an item, its variable goes.
         # What names a node that was not gathered is right: the node has to be added.
@@ -44,10 +44,13 @@ def make_valid(draft: Draft, loader: DataLoader, omit: object = None) -> list[st
         notes += more
 
 
-def _source(files: Mapping[str, str], loader: DataLoader, omit: object) -> Source:
+def _source(files: Mapping[str, str], loader: DataLoader) -> Source:
     """The variables as Ansible will read them. Texts of the hosts are marked in the files, so they are no templates."""
-    trusted = getattr(template, "trust_as_template", str)
-    read = {name: loader.load(trusted(text)) or {} for name, text in files.items() if name.endswith(".yml")}
+    read = {
+        name: loader.load(template.trust_as_template(text)) or {}
+        for name, text in files.items()
+        if name.endswith(".yml")
+    }
     top = read["hosts.yml"]["all"]
     groups = {str(name): list(map(str, group["hosts"])) for name, group in top["children"].items()}
     groups["all"] = list(dict.fromkeys(host for hosts in groups.values() for host in hosts))
@@ -63,7 +66,7 @@ def _source(files: Mapping[str, str], loader: DataLoader, omit: object) -> Sourc
             {"groups": groups, "group_names": names},
         ]
         variables[host] = {name: value for layer in layers for name, value in layer.items()}
-    return Source("pve", groups.get("pve", []), variables, groups, variables, loader, omit=omit)
+    return Source("pve", groups.get("pve", []), variables, groups, variables, loader)
 
 
 def _leave_out(draft: Draft, error: Finding, hosts: Sequence[str], *, whole: bool) -> list[str]:

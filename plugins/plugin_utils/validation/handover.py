@@ -4,7 +4,7 @@
 
 """What happens to an artifact on its way to the next job of a workflow.
 
-AWX writes each text with the tag !unsafe (awx/main/utils/safe_yaml.py). From 2.19 on, ansible-core reads such a text as if it had
+AWX writes each text with the tag !unsafe (awx/main/utils/safe_yaml.py). Ansible reads such a text as if it had
 no quotes (_internal/_yaml/_constructor.py): an empty one becomes null, and 21:00 a number.
 """
 
@@ -27,7 +27,7 @@ def received(text: str) -> object:
     tag = loader.resolve(yaml.ScalarNode, text, (True, False))
     try:
         return plain(loader.construct_object(yaml.ScalarNode(tag, text)))
-    except (yaml.YAMLError, ValueError, LookupError):
+    except yaml.YAMLError, ValueError, LookupError:
         return _UNREADABLE
 
 
@@ -52,7 +52,7 @@ def restored(value: Any, original: Any) -> Any:
             found[name] = restored(item, original.get(name))
         return found
     if isinstance(value, list) and isinstance(original, list) and len(value) == len(original):
-        return list(map(restored, value, original))
+        return list(map(restored, value, original, strict=True))
     # by repr, because 1 equals true
     if isinstance(original, str) and repr(received(original)) == repr(value):
         return original

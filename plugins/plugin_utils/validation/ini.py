@@ -57,7 +57,7 @@ def _is_literal(value: str) -> bool:
             # of escapes that Python does not know
             warnings.simplefilter("ignore")
             ast.literal_eval(value)
-    except (ValueError, SyntaxError, TypeError, MemoryError, RecursionError):
+    except ValueError, SyntaxError, TypeError, MemoryError, RecursionError:
         return False
     return True
 
@@ -94,7 +94,7 @@ def _problem(written: str, kept: str) -> str:
         return "Ansible cuts this text off at the #"
     try:
         value = ast.literal_eval(kept) if re.fullmatch(r"[-+]?[\d.][\da-fA-FjJoOxX_.+-]*(#.*)?", kept) else kept
-    except (ValueError, SyntaxError):
+    except ValueError, SyntaxError:
         return ""
     if isinstance(value, (int, float, complex)) and str(value) != kept:
         return "Ansible reads this text as a number and changes its spelling"

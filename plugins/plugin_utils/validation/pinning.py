@@ -42,7 +42,7 @@ def _pin(text: bytes) -> str:
     """A repository may have any name, so the only one counts as that of this collection."""
     try:
         entries = [one for one in yaml.load(text, yaml.BaseLoader)["collections"] if isinstance(one, dict)]
-    except (yaml.YAMLError, KeyError, TypeError):
+    except yaml.YAMLError, KeyError, TypeError:
         return ""
     named = [one for one in entries if re.search(r"baremetal\Wproxmox", str(one.get("name")))]
     own = named or [one for one in entries if one.get("type") == "git"]
@@ -54,7 +54,7 @@ def _checked_out(project: Path, moment: float) -> bytes:
     command = ["git", "-C", str(project), "show", f"HEAD@{{{int(moment)}}}:./{_REQUIREMENTS}"]
     try:
         done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, timeout=10, check=True)
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return b""
     # it warns if its log does not go back that far
     return b"" if done.stderr else done.stdout

@@ -13,14 +13,13 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible.errors import AnsibleError
+from ansible.parsing.vault import EncryptedString
 
 from ...module_utils.core.findings import Invalid
 from ..common.findings import looks_secret
 
 # Limits of one variable (docs/values.md)
 MOST_ITEMS, MOST_VALUES, DEEPEST = 50_000, 2_000_000, 32
-# Ansible's types of a single encrypted value, up to 2.18 and from 2.19 on
-_VAULTED = frozenset({"AnsibleVaultEncryptedUnicode", "EncryptedString"})
 _WORD = re.compile(r"\w+")
 # They hold all other variables
 _OF_ANSIBLE = ("vars", "hostvars")
@@ -69,7 +68,7 @@ def _measure(value: object) -> Survey:
                     if one:
                         _same, earlier = below.get(id(one), (one, 0))
                         below[id(one)] = one, earlier + times
-                elif type(one).__name__ in _VAULTED:
+                elif isinstance(one, EncryptedString):
                     found.vaulted = True
         if not below:
             return found
@@ -80,7 +79,7 @@ def _measure(value: object) -> Survey:
 
 def is_vaulted(value: object) -> bool:
     """Return whether a single encrypted value is in it, at any depth."""
-    return any(type(one).__name__ in _VAULTED for one in leaves(value))
+    return any(isinstance(one, EncryptedString) for one in leaves(value))
 
 
 def leaves(value: object) -> Iterator[object]:
@@ -129,14 +128,14 @@ def secrets(variables: dict[str, object], options: Mapping[str, Any], seen: dict
                     continue
                 option = options.get(key, {})
                 left.append((item, option.get("options", {}), secret or option.get("no_log", looks_secret(str(key)))))
-        elif (secret and value is not None and not isinstance(value, bool)) or type(value).__name__ in _VAULTED:
+        elif (secret and value is not None and not isinstance(value, bool)) or isinstance(value, EncryptedString):
             # without its key it cannot be shown either
             with contextlib.suppress(AnsibleError):
                 yield from filter(None, [str(value)])
 
 
 def _names_token(key: object, value: object) -> bool:
-    if key not in _OF_TOKEN or type(value).__name__ in _VAULTED or not isinstance(value, str):
+    if key not in _OF_TOKEN or isinstance(value, EncryptedString) or not isinstance(value, str):
         return False
     return bool(_OF_TOKEN[str(key)].fullmatch(value))
 
@@ -152,13 +151,3 @@ def plain(value: Any) -> Any:
     if value is None or isinstance(value, (bool, int, float)):
         return value
     return str(value)
-
-
-def without(value: Any, omit: Any) -> Any:
-    """Without C(omit) in lists and dictionaries, as Ansible passes options to a module."""
-    if not isinstance(omit, str):
-        # since ansible-core 2.19, templating leaves it out
-        return value
-    if isinstance(value, dict):
-        return {key: without(item, omit) for key, item in value.items() if item != omit}
-    return [without(item, omit) for item in value if item != omit] if isinstance(value, list) else value

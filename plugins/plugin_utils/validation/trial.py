@@ -71,5 +71,4 @@ def _source(directory: Path, loader: DataLoader) -> Source:
     hostvars = HostVars(inventory, VariableManager(loader, inventory), loader)
     groups = inventory.get_groups_dict()
     variables = {name: hostvars.raw_get(name) for name in groups["all"]}
-    omit = next((own.get("omit") for own in variables.values()), None)
-    return Source("pve", groups.get("pve", []), variables, groups, hostvars, loader, omit=omit)
+    return Source("pve", groups.get("pve", []), variables, groups, hostvars, loader)

@@ -87,9 +87,8 @@ ONLY_EXTRA = {
 class Source:
     """Input from Ansible. C(hosts): those of the pattern; C(variables): of each host of the inventory, not templated yet.
 
-    C(extra): names that the command line sets. C(skipped): tags that this run leaves out. C(omit): what stands for a
-    value that is not given. C(partial): for a single phase, which does not need a complete inventory.
-    C(arguments): those of C(-e).
+    C(extra): names that the command line sets. C(skipped): tags that this run leaves out.
+    C(partial): for a single phase, which does not need a complete inventory. C(arguments): those of C(-e).
     """
 
     pattern: str
@@ -101,7 +100,6 @@ class Source:
     extra: Collection[str] = ()
     skipped: Collection[str] = ()
     prefixes: Sequence[str] = PREFIXES
-    omit: Any = None
     partial: bool = False
     # hosts that --limit leaves out
     left_out: Collection[str] = ()
@@ -207,9 +205,7 @@ def _of_server(variables: Mapping[str, Any]) -> Specs:
 def _common(source: Source) -> dict[str, Any]:
     """Variables that Ansible sets in later plays."""
     plays = ("ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "play_hosts")
-    # since ansible-core 2.19, templates know it anyway
-    omit = {} if source.omit is None else {"omit": source.omit}
-    return {"hostvars": source.hostvars, **omit, **{name: list(source.hosts) for name in plays}}
+    return {"hostvars": source.hostvars, **{name: list(source.hosts) for name in plays}}
 
 
 def _group(source: Source) -> Iterator[Finding]:

@@ -27,13 +27,11 @@ from . import presence
 from .answers import as_typed
 from .default_inputs import inputs
 from .forms import converted
-from .raw import Survey, plain, require_small_references, secrets, survey, without
+from .raw import Survey, plain, require_small_references, secrets, survey
 from .specs import NOTHING, Checker, load_specs, nullable, summary
 
-# since ansible-core 2.19, only trusted text is templated
-_TRUSTED = {"trusted_as_template": True} if hasattr(template, "trust_as_template") else {}
 # without a copy: nobody else has this loader
-READ = {"unsafe": True, **_TRUSTED}
+READ = {"unsafe": True, "trusted_as_template": True}
 # At import, so that Ansible's workers inherit them
 SPECS = load_specs(Path(__file__).parents[3] / "roles", lambda path: DataLoader().load_from_file(path, **READ))
 # From this number of values on, comparing a variable's templates is cheaper than evaluating it for each host
@@ -147,7 +145,7 @@ class Values(Mapping[str, Any]):
 
     def evaluate(self, expression: str) -> Any:
         """For what only a lookup of Ansible can tell. The expression is code of this collection, never input."""
-        return plain(self._templar.template(getattr(template, "trust_as_template", str)(f"{{{{ {expression} }}}}")))
+        return plain(self._templar.template(template.trust_as_template(f"{{{{ {expression} }}}}")))
 
     def read(self, name: str) -> Reading:
         if name not in self._read:
@@ -188,12 +186,7 @@ class Values(Mapping[str, Any]):
     def _templated(self, values: list[object]) -> list[object]:
         """Without those that are C(omit)."""
         require_small_references([str(values)], self._written)
-        try:
-            return list(without(plain(self._templar.template(values)), self._written.get("omit")))
-        except AnsibleError:
-            raise
-        except Exception as error:  # before ansible-core 2.19, whatever a filter raises
-            raise AnsibleError(str(error) or type(error).__name__) from None
+        return list(plain(self._templar.template(values)))
 
     def _templated_once(self, name: str, written: object) -> list[object]:
         """Most templates are defaults of roles, and most of those have the same result on every host."""

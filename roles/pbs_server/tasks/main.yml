@@ -45,7 +45,6 @@
 - name: Configure datastores, jobs, users and permissions
   baremetal.proxmox.step: {name: backup_server.configuration}
   register: pbs_server_result
-  no_log: "{{ lookup('baremetal.proxmox.due', 'backup_server.secret') }}"
 
 - name: Set the subscription key
   baremetal.proxmox.step: {name: backup_server.subscription}

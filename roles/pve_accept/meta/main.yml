@@ -3,7 +3,7 @@ galaxy_info:
   author: The baremetal.proxmox authors
   description: Run acceptance tests on a new cluster
   license: GPL-3.0-or-later
-  min_ansible_version: "2.17"
+  min_ansible_version: "2.22"
   platforms:
     - name: Debian
       versions: [bookworm, trixie]

@@ -10,4 +10,3 @@
   run_once: true
   delegate_to: "{{ lookup('baremetal.proxmox.decided', 'resources.keeper') }}"
   register: pve_access_result
-  no_log: "{{ lookup('baremetal.proxmox.due', 'resources.secret') }}"

@@ -3,7 +3,7 @@ galaxy_info:
   author: The baremetal.proxmox authors
   description: Show who changed what on a cluster
   license: GPL-3.0-or-later
-  min_ansible_version: "2.17"
+  min_ansible_version: "2.22"
   platforms:
     - name: Debian
       versions: [bookworm, trixie]

@@ -13,9 +13,7 @@
     - name: Skip hosts whose login hangs
       ansible.builtin.fail:
         msg: "{{ __pve_preflight_facts.msg }}"
-      # ansible-core 2.17 reports the timeout only in the message
-      when: >-
-        __pve_preflight_facts.timedout is defined or 'expected time frame' in __pve_preflight_facts.msg | default('')
+      when: __pve_preflight_facts.timedout is defined
 
     # The only change that preflight makes: it cannot read a host without Python
     - name: Ensure Python is installed

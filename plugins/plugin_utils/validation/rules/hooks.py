@@ -78,7 +78,7 @@ def _problem(file: Path) -> str | None:
         tasks = _load(file)
     except OSError as error:
         return f"cannot be read: {error.strerror}"
-    except (AnsibleError, UnicodeDecodeError):
+    except AnsibleError, UnicodeDecodeError:
         return "is not valid YAML"
     if not (isinstance(tasks, list) and all(isinstance(one, dict) for one in tasks)):
         return "is not a list of tasks"

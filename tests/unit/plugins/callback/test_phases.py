@@ -66,7 +66,7 @@ def environment(**more: str) -> dict[str, str]:
 
 
 def plain(text: str) -> str:
-    # the words of the module command in newer releases of ansible-core
+    # the words of the module command
     text = text.replace("The command exited with a non-zero return code.", "non-zero return code")
     return re.sub(r"\d[\d.]*( min \d+)? s\b", "N", text)
 
@@ -171,9 +171,7 @@ def test_files_that_are_no_yaml(tmp_path: Path) -> None:
     (tmp_path / "play.yml").write_text(yaml.safe_dump(PLAYS, sort_keys=False))
     command = ["ansible-playbook", "-i", str(tmp_path / "hosts.yml"), str(tmp_path / "play.yml")]
     done = subprocess.run(command, env=environment(ANSIBLE_NOCOLOR="1"), capture_output=True, text=True, check=False)
-    # before 2.19, Ansible also names the first file itself
-    lines = [line for line in done.stderr.splitlines() if not line.startswith("The error appears to be in")]
-    told = [line.partition(f"{folder}/")[2] for line in lines if str(folder) in line]
+    told = [line.partition(f"{folder}/")[2] for line in done.stderr.splitlines() if str(folder) in line]
     assert told == [f"{name}, {fault}" for name, (_text, fault) in faults.items() if fault]
 
 

@@ -211,7 +211,7 @@ def test_missing_variable_is_no_problem_once_its_objects_are_gone(staffed):
 
 
 def trusted(text):
-    return getattr(template, "trust_as_template", str)(text)
+    return template.trust_as_template(text)
 
 
 def test_missing_part_of_a_list_is_refused(office):

@@ -77,7 +77,3 @@ def test_lines_of_a_file_have_no_password():
     diff = {"after_header": "/a.list", "before": "# same\n", "after": "# same\ndeb https://me:secret@mirror/pve\n"}
     [change] = wording.files({"files": ["/a.list"], "diff": [diff]})
     assert (change.old, change.new) == ({"/a.list": []}, {"/a.list": ["deb https://********@mirror/pve"]})
-
-
-def test_ansible_can_copy_a_result_by_its_type():
-    assert type(wording.item("arm", "HA"))() == {}

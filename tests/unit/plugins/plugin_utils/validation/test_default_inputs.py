@@ -10,7 +10,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.default_inputs import inputs
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Shared, Values
 
-trusted = getattr(template, "trust_as_template", str)
+trusted = template.trust_as_template
 VARIABLES = {"name": "pve1", "nodes": ["pve1"], "indirect": ["{{ name }}"], "hostvars": {"pve1": {}}}
 
 
