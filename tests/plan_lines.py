@@ -4,7 +4,7 @@ import json
 import re
 from pathlib import Path
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.readable import describe_line
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.words.readable import describe_line
 
 CALLBACK = "baremetal.proxmox.phases"
 _NETWORK = "change the network"

@@ -1,24 +1,24 @@
 """Writes what is derived from the definitions of resources and operations in plugins/module_utils (make generate).
 
-    plugins/modules/*.py                         their modules, with documentation
-    plugins/module_utils/operations/planned.py   the operations that the plan compares
-    plugins/module_utils/operations/locking.py   those that take the lock
-    plugins/module_utils/resources/all.py        the list of all definitions, in the order of their references
-    plugins/module_utils/resources/index.py      the same by module, for runs that import only a few
-    plugins/module_utils/core/resource_names.py  what people call their objects
-    roles/*/meta/argument_specs.yml              the variables that hold resources, or are options of operations
-    roles/*/defaults/main.yml                    the defaults that the argument specs have
-    plugins/module_utils/operations/variables.py the options that the validation checks
-    meta/runtime.yml                             action groups and action plugins of all modules
-    docs/variables.md, docs/variables/*.md       all variables of the inventory
-    schemas/*.json                               the same for editors
-    README.md, roles/*/README.md                 the tables of modules, variables and steps
-    docs/health.md                               the table of health
-    plugins/plugin_utils/phases/order.py         the order of the steps, from playbooks/site.yml
-    playbooks/restore_phases/*.yml               its phases for restore.yml
-    plugins/plugin_utils/phases/registered.py    the variables that tasks register
-    docs/plan.svg                                the picture of a plan
-    playbooks/vars/awx_surveys.yml               questions of job templates in AWX
+    plugins/modules/*.py                               their modules, with documentation
+    plugins/module_utils/catalog/planned.py            the operations that the plan compares
+    plugins/module_utils/catalog/locking.py            those that take the lock
+    plugins/module_utils/catalog/all.py                the list of all definitions, in the order of their references
+    plugins/module_utils/catalog/index.py              the same by module, for runs that import only a few
+    plugins/module_utils/core/words/resource_names.py  what people call their objects
+    roles/*/meta/argument_specs.yml                    the variables that hold resources, or are options of operations
+    roles/*/defaults/main.yml                          the defaults that the argument specs have
+    plugins/module_utils/catalog/variables.py the options that the validation checks
+    meta/runtime.yml                                   action groups and action plugins of all modules
+    docs/variables.md, docs/variables/*.md             all variables of the inventory
+    schemas/*.json                                     the same for editors
+    README.md, roles/*/README.md                       the tables of modules, variables and steps
+    docs/health.md                                     the table of health
+    plugins/plugin_utils/catalog/order.py              the order of the steps, from playbooks/site.yml
+    playbooks/restore_phases/*.yml                     its phases for restore.yml
+    plugins/plugin_utils/steps/registered.py           the variables that tasks register
+    docs/plan.svg                                      the picture of a plan
+    playbooks/vars/awx_surveys.yml                     questions of job templates in AWX
 
 With --check it only compares, and names the files that are out of date. Both modes fail if a playbook would not run one of its
 steps.
@@ -43,7 +43,19 @@ import step_tasks
 import variable_pages
 import variable_shapes
 from doc_tables import with_checks, with_modules, with_variables
-from generated import AUTHOR, HEADER, PLUGINS, ROOT, dump, load, module_file, of_spec, subclasses, version_added
+from generated import (
+    AUTHOR,
+    HEADER,
+    PLUGINS,
+    ROOT,
+    dump,
+    file_of,
+    load,
+    module_file,
+    of_spec,
+    subclasses,
+    version_added,
+)
 from plan_picture import picture
 
 # -- the definitions
@@ -51,8 +63,8 @@ from plan_picture import picture
 
 def definitions() -> list[Any]:
     """All resources that a module manages; what others refer to comes first."""
-    base = importlib.import_module(f"{PLUGINS}.module_utils.core.resource").Resource
-    found = [one for one in subclasses("resources", base, ("all", "batch", "index")) if one.module and one.path]
+    base = importlib.import_module(f"{PLUGINS}.module_utils.definitions.resource").Resource
+    found = [one for one in subclasses(base) if one.module and one.path]
     return in_order(sorted(found, key=lambda one: (one.module, one.__name__)))
 
 
@@ -269,7 +281,7 @@ def module(resources: Sequence[Any]) -> str:
     first = resources[0]
     place, _dot, name = first.runner.rpartition(".")
     runner = getattr(importlib.import_module(f"{PLUGINS}.module_utils.{place}"), name)
-    source = first.__module__.removeprefix(f"{PLUGINS}.module_utils.")
+    source = file_of(first)
     imports = [f"from ..module_utils.{place} import {name}"]
     if len(resources) == 1:
         imports.append(f"from ..module_utils.{source} import {first.__name__}")
@@ -290,10 +302,11 @@ def modules(resources: Sequence[Any]) -> dict[str, str]:
 
 
 def registry(resources: Sequence[Any]) -> str:
-    places: dict[str, list[Any]] = {}
-    names: dict[Any, str] = {}
+    base = importlib.import_module(f"{PLUGINS}.module_utils.definitions.resource").Resource
+    places: dict[str, list[Any]] = {file_of(base): [base]}
+    names: dict[Any, str] = {base: base.__name__}
     for one in resources:
-        place = one.__module__.removeprefix(f"{PLUGINS}.module_utils.resources.")
+        place = file_of(one)
         same = [other for other in resources if other.__name__ == one.__name__]
         family = place.replace(".", "_")
         names[one] = (
@@ -303,9 +316,9 @@ def registry(resources: Sequence[Any]) -> str:
     imports = ""
     for place, some in sorted(places.items()):
         if unique := sorted(one.__name__ for one in some if names[one] == one.__name__):
-            imports += f"from .{place} import {', '.join(unique)}\n"
+            imports += f"from ..{place} import {', '.join(unique)}\n"
         for one in sorted((one for one in some if names[one] != one.__name__), key=lambda one: one.__name__):
-            imports += f"from .{place} import {one.__name__} as {names[one]}\n"
+            imports += f"from ..{place} import {one.__name__} as {names[one]}\n"
     return f"""\
 {HEADER}
 # Generated by "make generate".
@@ -314,7 +327,6 @@ def registry(resources: Sequence[Any]) -> str:
 
 from __future__ import annotations
 
-from ..core.resource import Resource
 {imports}
 RESOURCES: tuple[type[Resource], ...] = ({"".join(f"{chr(10)}    {names[one]}," for one in resources)}
 )
@@ -324,7 +336,7 @@ RESOURCES: tuple[type[Resource], ...] = ({"".join(f"{chr(10)}    {names[one]}," 
 def index(resources: Sequence[Any]) -> str:
     first: dict[str, str] = {}
     for one in resources:
-        first.setdefault(one.module, f"{one.__module__.removeprefix(f'{PLUGINS}.module_utils.')}.{one.__name__}")
+        first.setdefault(one.module, f"{file_of(one)}.{one.__name__}")
     rows = "".join(f'    "{module}": "{place}",\n' for module, place in first.items())
     return f"""\
 {HEADER}
@@ -491,9 +503,9 @@ def main() -> None:
     operations = operation_modules.list_operations()
     files |= operation_modules.files(operations)
     files["meta/runtime.yml"] = runtime(files)
-    files["plugins/module_utils/resources/all.py"] = registry(resources)
-    files["plugins/module_utils/resources/index.py"] = index(resources)
-    files["plugins/module_utils/core/resource_names.py"] = resource_names(resources)
+    files["plugins/module_utils/catalog/all.py"] = registry(resources)
+    files["plugins/module_utils/catalog/index.py"] = index(resources)
+    files["plugins/module_utils/core/words/resource_names.py"] = resource_names(resources)
     files |= argument_specs(resources)
     files |= role_variables.files(operations, files)
     files["playbooks/vars/awx_surveys.yml"] = surveys(files)

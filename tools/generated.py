@@ -5,7 +5,7 @@ from __future__ import annotations
 import importlib
 import pkgutil
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -54,11 +54,11 @@ def dump(value: Any, width: int = 118) -> str:
     return text
 
 
-def subclasses(package: str, base: type, without: Collection[str] = ()) -> Iterator[Any]:
-    """Those that the files of a package in module_utils define. C(without): files that are not imported."""
-    top = importlib.import_module(f"{PLUGINS}.module_utils.{package}")
+def subclasses(base: type) -> Iterator[Any]:
+    """Yield those that module_utils defines. The indexes are not imported, because they may be out of date."""
+    top = importlib.import_module(f"{PLUGINS}.module_utils")
     for one in pkgutil.walk_packages(top.__path__, f"{top.__name__}."):
-        if one.name.removeprefix(f"{top.__name__}.") not in without:
+        if one.name.removeprefix(f"{top.__name__}.").partition(".")[0] not in ("catalog", "gather"):
             for value in vars(importlib.import_module(one.name)).values():
                 if isinstance(value, type) and issubclass(value, base) and value.__module__ == one.name:
                     yield value

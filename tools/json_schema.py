@@ -34,7 +34,7 @@ def files(shapes: Mapping[str, Shape]) -> dict[str, str]:
 
 def _variables(shapes: Mapping[str, Shape]) -> Schema:
     properties = {name: _schema(shape) for name, shape in shapes.items()}
-    for name in plugin("plugin_utils.validation.inventory").RESULTS:
+    for name in plugin("plugin_utils.inventory.inventory").RESULTS:
         properties[name] = {"description": "Result of an earlier run.", "doNotSuggest": True}
     prefixes = "|".join(plugin("plugin_utils.validation.validate").PREFIXES)
     return {

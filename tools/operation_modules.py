@@ -1,4 +1,4 @@
-"""The modules and lists that follow from the definitions in plugins/module_utils/operations."""
+"""The modules and lists that follow from the definitions of operations."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ LOCK = "It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gat
 
 
 def list_operations() -> list[Any]:
-    base = importlib.import_module(f"{PLUGINS}.module_utils.core.operation").Operation
-    found = subclasses("operations", base, ["locking", "planned", "variables"])
+    base = importlib.import_module(f"{PLUGINS}.module_utils.definitions.operation").Operation
+    found = subclasses(base)
     return sorted((one for one in found if one.module), key=lambda one: one.module)
 
 
@@ -24,8 +24,8 @@ def files(operations: Sequence[Any]) -> dict[str, str]:
     modules = {f"plugins/modules/{one.module}.py": _module(one) for one in operations}
     return {
         **modules,
-        "plugins/module_utils/operations/planned.py": _planned([one for one in operations if one.planned]),
-        "plugins/module_utils/operations/locking.py": _locking([one for one in operations if one.lock]),
+        "plugins/module_utils/catalog/planned.py": _planned([one for one in operations if one.planned]),
+        "plugins/module_utils/catalog/locking.py": _locking([one for one in operations if one.lock]),
     }
 
 
@@ -82,7 +82,7 @@ from __future__ import annotations
 import importlib
 from typing import TYPE_CHECKING
 
-from ..core.operation import Operation
+from ..definitions.operation import Operation
 
 if TYPE_CHECKING:
     # Ansible ships only the files that an import statement names

@@ -11,7 +11,7 @@ from typing import Any
 
 from generated import PLUGINS, of_spec
 
-declarations = importlib.import_module(f"{PLUGINS}.module_utils.core.option")
+declarations = importlib.import_module(f"{PLUGINS}.module_utils.definitions.option")
 
 
 def document(kind: type) -> dict[str, Any]:

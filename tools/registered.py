@@ -23,4 +23,4 @@ from __future__ import annotations
 REGISTERED = {{
 {rows}}}
 """
-    return {"plugins/plugin_utils/phases/registered.py": text}
+    return {"plugins/plugin_utils/steps/registered.py": text}

@@ -29,7 +29,7 @@ def files(operations: Sequence[Any], generated: Mapping[str, str]) -> dict[str, 
         for variable, option in _list_variables(kind):
             if declared.setdefault(variable, option) != option:
                 raise SystemExit(f"{variable}: two options differ. Share one through a base class, or use origin.")
-    found = {"plugins/module_utils/operations/variables.py": _index([kind for kind in kinds if _is_checked(kind)])}
+    found = {"plugins/module_utils/catalog/variables.py": _index([kind for kind in kinds if _is_checked(kind)])}
     for role in sorted(path.name for path in (ROOT / "roles").iterdir()):
         path = f"roles/{role}/meta/argument_specs.yml"
         own = {variable: option for variable, option in declared.items() if role_of(variable) == role}

@@ -35,7 +35,7 @@ def files() -> dict[str, str]:
     plays = [one for one in _load(SITE) if one[IMPORT] not in _NOT_IN_A_RESTORE]
     middle = [one[IMPORT] for one in plays].index("resources.yml")
     return {
-        "plugins/plugin_utils/phases/order.py": _order(dict.fromkeys(steps(SITE))),
+        "plugins/plugin_utils/catalog/order.py": _order(dict.fromkeys(steps(SITE))),
         "playbooks/restore_phases/before_resources.yml": _imports(plays[:middle]),
         "playbooks/restore_phases/from_resources.yml": _imports(plays[middle:]),
     }

@@ -1,4 +1,4 @@
-"""Checks that the playbooks run every step of plugins/plugin_utils/phases."""
+"""Checks that the playbooks run every step."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def problems() -> list[str]:
             found.append(_describe_missing_task(name, ROOT / step.run_by, tasks))
     for task in tasks:
         if task.step not in known:
-            hint = "Define it, and list the file of a new phase in phases/registry.py or plan/other_playbooks.py."
+            hint = "Define it, and list the file of a new phase in catalog/registry.py or plan/other_playbooks.py."
             found.append(f"{_relative(task.file)}: there is no step {task.step}. {hint}")
     return [*found, *_differences_from_resources()]
 
@@ -62,7 +62,7 @@ def _innermost_playbook(task: StepTask) -> Path:
 
 def _differences_from_resources() -> Iterator[str]:
     """resources.yml interleaves the tasks of several roles, and so repeats the main.yml of each."""
-    phases = importlib.import_module(f"{PLUGINS}.plugin_utils.phases.resources").OF_CLUSTER
+    phases = importlib.import_module(f"{PLUGINS}.plugin_utils.resources.phases.resources").OF_CLUSTER
     combined = list(dict.fromkeys(steps(RESOURCES)))
     covered = set()
     for phase in phases:

@@ -96,7 +96,7 @@ def variables(configs: Mapping[Any, Option], generated: Mapping[str, str]) -> di
     guest = _guest(details)
     details["pve_guests"] = Shape("list", each=guest)
     details["pve_guest_defaults"] = replace(guest, unknown="warns", foreign={})
-    details["pve_networks"] = Shape("dict", each=_of_option(plugin("plugin_utils.validation.rules.networks").ENTRY))
+    details["pve_networks"] = Shape("dict", each=_of_option(plugin("plugin_utils.network.rules.networks").ENTRY))
     details |= _preflight()
     for name, shape in details.items():
         found[name] = replace(shape, text=found[name].text)
@@ -104,7 +104,7 @@ def variables(configs: Mapping[Any, Option], generated: Mapping[str, str]) -> di
         found[name].item.keys[key].takes = takes
     found["pve_restore_guests"].also = ("object",)
     found["pve_restore_guests"].item.also = ("number",)
-    for name in plugin("plugin_utils.validation.forms").ORDERED:
+    for name in plugin("plugin_utils.inventory.forms").ORDERED:
         found[name].also = ("array",)
     return found
 
@@ -164,7 +164,7 @@ def _add_properties(shape: Shape, keys: Iterable[str]) -> None:
 
 def _guest(resources: Mapping[str, Shape]) -> Shape:
     """Return an entry of C(pve_guests): the options of both modules, and the keys that are translated for them."""
-    keys = plugin("plugin_utils.guests.keys")
+    keys = plugin("plugin_utils.inventory.guest_keys")
     guest = _either(resources["pve_guest_vms"].item, resources["pve_guest_containers"].item)
     guest.aliases = {}
     for name in sorted(set().union(*keys.TRANSLATED.values())):

@@ -14,12 +14,12 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.core import wording
 from ..module_utils.core.errors import ProxmoxError
 from ..module_utils.core.findings import Invalid
-from ..plugin_utils.guests.keys import absent
-from ..plugin_utils.guests.netbox import NetBox
-from ..plugin_utils.guests.reservations import Reservations
+from ..plugin_utils.guests.addresses.netbox import NetBox
+from ..plugin_utils.guests.addresses.reservations import Reservations
+from ..plugin_utils.guests.addresses.wanted_addresses import reserved, used
 from ..plugin_utils.guests.site import Site
-from ..plugin_utils.guests.wanted_addresses import reserved, used
-from ..plugin_utils.validation.raw import plain
+from ..plugin_utils.inventory.guest_keys import absent
+from ..plugin_utils.inventory.raw import plain
 
 NETBOX = {
     "url": {"type": "str", "required": True},

@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..module_utils.core.history.events import RUN_FAILED, RUN_SUCCEEDED, Event
+from ..module_utils.history.events import RUN_FAILED, RUN_SUCCEEDED, Event
 from ..plugin_utils.common import ledger
 from ..plugin_utils.common.untrusted_results import WithoutFacts
 from ..plugin_utils.history import hooks

@@ -24,16 +24,16 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.core.errors import ProxmoxError
 from ..module_utils.core.findings import Finding
 from ..module_utils.core.parsers import tidied
-from ..module_utils.node.files import write
-from ..module_utils.node.hardware.serials import is_distinctive
+from ..module_utils.hardware.serials import is_distinctive
+from ..module_utils.machine.files import write
 from ..plugin_utils.install import abilities, boot_server, controller, dhcp, iso, methods
 from ..plugin_utils.install import server as install_server
 from ..plugin_utils.install.answer import answer, dhcp_vlan, problems
 from ..plugin_utils.install.images import PRODUCTS, Product
-from ..plugin_utils.validation.forms import converted
-from ..plugin_utils.validation.raw import plain
-from ..plugin_utils.validation.specs import meaning
-from ..plugin_utils.validation.values import SPECS
+from ..plugin_utils.inventory.forms import converted
+from ..plugin_utils.inventory.raw import plain
+from ..plugin_utils.inventory.specs import meaning
+from ..plugin_utils.inventory.values import SPECS
 
 SPEC = {
     "host": {"type": "str", "required": True},

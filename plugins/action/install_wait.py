@@ -11,7 +11,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ..plugin_utils.install import progress
-from ..plugin_utils.validation.raw import plain
+from ..plugin_utils.inventory.raw import plain
 
 SPEC = {
     "hosts": {"type": "list", "elements": "str", "required": True},

@@ -13,14 +13,15 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.core import installed, lasting, url_secrets
+from ..module_utils.core import installed, lasting
 from ..module_utils.core.identifiers import has_dot_segment
+from ..module_utils.core.secrecy import url_secrets
 from ..module_utils.gather import confidential
-from ..module_utils.node.files import write
+from ..module_utils.machine.files import write
 from ..plugin_utils.gather import inventory_files as inventory
 from ..plugin_utils.gather import known_hosts, new_inventory, project, route, source
+from ..plugin_utils.inventory.raw import plain
 from ..plugin_utils.validation import gathered, trial
-from ..plugin_utils.validation.raw import plain
 
 SPEC = {
     "directory": {"type": "path", "required": True},

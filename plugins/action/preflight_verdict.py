@@ -11,9 +11,9 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.node.files import write
+from ..module_utils.machine.files import write
+from ..plugin_utils.inventory.raw import plain
 from ..plugin_utils.preflight import report, verdict
-from ..plugin_utils.validation.raw import plain
 
 SPEC = {
     "members": {"type": "list", "elements": "str", "required": True},

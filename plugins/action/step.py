@@ -10,23 +10,24 @@ from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 from ansible.executor import module_common
 
 from ..module_utils.core import wording
-from ..module_utils.core.details import describe_change
 from ..module_utils.core.errors import ProxmoxError, without_all_clear
-from ..module_utils.core.readable import describe_line
-from ..module_utils.core.url_secrets import mask_values, stars
+from ..module_utils.core.secrecy.url_secrets import mask_values, stars
+from ..module_utils.core.words.details import describe_change
+from ..module_utils.core.words.readable import describe_line
 from ..plugin_utils.common import awx, ledger, repeats
 from ..plugin_utils.common.turns import TakesTurns
 from ..plugin_utils.history.actions import Recorded
 from ..plugin_utils.history.steps import RecordsSteps
 from ..plugin_utils.hooks import host_facts
-from ..plugin_utils.phases import consents, hints, tracking
-from ..plugin_utils.phases.context import Data, Run
-from ..plugin_utils.phases.model import Call, Step
+from ..plugin_utils.inventory.raw import plain
 from ..plugin_utils.plan import recheck, tasks
 from ..plugin_utils.plan.schedule import Schedule
+from ..plugin_utils.resources import tracking
 from ..plugin_utils.shipping import subjects
 from ..plugin_utils.shipping.action import SendsBundle
-from ..plugin_utils.validation.raw import plain
+from ..plugin_utils.steps import consents, hints
+from ..plugin_utils.steps.context import Data, Run
+from ..plugin_utils.steps.model import Call, Step
 
 SPEC = {"name": {"type": "str", "required": True}, "item": {"type": "raw"}, "only": {"type": "list", "elements": "str"}}
 _OVERTAKINGS = 10

@@ -25,7 +25,7 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
-from ..module_utils.node.private_paths import PrivatePaths
+from ..module_utils.machine.private_paths import PrivatePaths
 from ..plugin_utils.common import ledger
 from ..plugin_utils.common.task_output import STEP, ends_loop, title
 from ..plugin_utils.history.steps import count_rescues

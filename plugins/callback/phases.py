@@ -54,7 +54,7 @@ from ..plugin_utils.common.task_output import (
     printable,
     title,
 )
-from ..plugin_utils.validation.files import unreadable
+from ..plugin_utils.inventory.files import unreadable
 
 # Seconds after which a running task is shown
 LONG = {True: 1.0, False: 15.0}

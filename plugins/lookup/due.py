@@ -36,8 +36,8 @@ _raw:
 
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils.phases.context import Data
 from ..plugin_utils.plan import tasks
+from ..plugin_utils.steps.context import Data
 
 
 class LookupModule(LookupBase):

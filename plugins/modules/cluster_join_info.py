@@ -97,7 +97,7 @@ from ..module_utils.cluster.membership import read_membership
 from ..module_utils.cluster.peer import join_info
 from ..module_utils.core import errors
 from ..module_utils.core.prepared import PreparedModule
-from ..module_utils.node.machine import Machine, require_root
+from ..module_utils.machine.machine import Machine, require_root
 
 
 def main_info(module: AnsibleModule) -> dict[str, Any]:

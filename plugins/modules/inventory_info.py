@@ -107,7 +107,7 @@ from ..module_utils.ceph.connection import Ceph
 from ..module_utils.ceph.osd.disks import Disks
 from ..module_utils.cluster.membership import read_membership
 from ..module_utils.core import errors
-from ..module_utils.core.masking import Module
+from ..module_utils.core.secrecy.masking import Module
 from ..module_utils.gather import backup_server as gather_backup_server
 from ..module_utils.gather import ceph as gather_ceph
 from ..module_utils.gather import datasets as gather_datasets
@@ -118,9 +118,9 @@ from ..module_utils.gather import sdn as gather_sdn
 from ..module_utils.gather import site as gather_site
 from ..module_utils.gather import storage as gather_storage
 from ..module_utils.gather.resources import Found
+from ..module_utils.hardware.devices import Devices
+from ..module_utils.machine.machine import Machine, require_root
 from ..module_utils.network.node import INTERFACES, NodeNetwork
-from ..module_utils.node.hardware.devices import Devices
-from ..module_utils.node.machine import Machine, require_root
 from ..module_utils.resources import exclusion
 
 

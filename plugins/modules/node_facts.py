@@ -254,9 +254,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.core import errors
 from ..module_utils.core.prepared import PreparedModule
-from ..module_utils.node.hardware.devices import Devices
-from ..module_utils.node.hardware.facts import PARTS, read_facts
-from ..module_utils.node.machine import Machine, require_root
+from ..module_utils.hardware.devices import Devices
+from ..module_utils.host.facts import PARTS, read_facts
+from ..module_utils.machine.machine import Machine, require_root
 
 
 def main_facts(module: AnsibleModule) -> dict[str, Any]:

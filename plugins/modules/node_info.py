@@ -524,18 +524,21 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.apt import ceph_keys, enterprise, secure_boot
 from ..module_utils.cluster.membership import await_quorum, cluster_info, corosync_status
 from ..module_utils.cluster.root_keys import list_root_keys
 from ..module_utils.core import errors
 from ..module_utils.core.parsers import MIB
 from ..module_utils.core.prepared import PreparedModule
-from ..module_utils.guests.config import GuestConfig
-from ..module_utils.lease import losses
+from ..module_utils.guest_config.config import GuestConfig
+from ..module_utils.hardware import bonds, firmware, nics
+from ..module_utils.health import notify_worker
+from ..module_utils.interfaces import networking
+from ..module_utils.lease import losses, shutdown_record
 from ..module_utils.lease.record import Record
-from ..module_utils.node import ceph_keys, enterprise, fstab, networking, notify_worker, secure_boot, shutdown_record
-from ..module_utils.node.hardware import bonds, firmware, nics
-from ..module_utils.node.machine import SERVICES, Machine, require_root
-from ..module_utils.sdn import runtime as sdn_runtime
+from ..module_utils.machine import fstab
+from ..module_utils.machine.machine import SERVICES, Machine, require_root
+from ..module_utils.network.sdn import runtime as sdn_runtime
 
 PARTS = [
     "host",
@@ -634,11 +637,11 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
     if "strays" in asked and machine.has_proxmox:
         node["strays"] = _list_strays(machine)
     if "initiators" in asked and machine.has_proxmox:
-        from ..module_utils.disks.initiators import list_initiators
+        from ..module_utils.storage.initiators import list_initiators
 
         node["initiators"] = list_initiators(machine)
     if "private_paths" in asked:
-        from ..module_utils.node import private_paths
+        from ..module_utils.machine import private_paths
 
         node["private_paths"] = vars(private_paths.read(machine))
     return {"changed": False, "node": node}
@@ -651,7 +654,7 @@ def _health(machine: Machine, node: Any, definitions: Any) -> Any:
 
 
 def _list_strays(machine: Machine) -> list[dict[str, Any]]:
-    from ..module_utils.node.running_guests import list_stray_guests
+    from ..module_utils.health.running_guests import list_stray_guests
 
     return [vars(guest) for guest in list_stray_guests(machine)]
 

@@ -108,9 +108,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.core import errors
 from ..module_utils.core.wait import Deadline
+from ..module_utils.machine.machine import Machine
 from ..module_utils.network import connectivity
 from ..module_utils.network.transaction import Transaction, no_answer, unanswered
-from ..module_utils.node.machine import Machine
 
 # seconds before the deadline at which pinging ends, so that the confirmation does not race the timer
 MARGIN = 8

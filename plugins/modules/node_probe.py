@@ -114,9 +114,9 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.core import errors
+from ..module_utils.machine.machine import require_root
+from ..module_utils.machine.resolver import forward, resolve_all, reverse
 from ..module_utils.network.ping import Pinger, Target
-from ..module_utils.node.machine import require_root
-from ..module_utils.node.resolver import forward, resolve_all, reverse
 
 _RESOLVE_SECONDS = 3
 

@@ -91,8 +91,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.api.client import BACKUP_CONNECTION_SPEC, Client
 from ..module_utils.core import errors, units
-from ..module_utils.core.masking import Module
-from ..module_utils.resources.pbs import contents
+from ..module_utils.core.secrecy.masking import Module
+from ..module_utils.pbs.resources import contents
 
 ARGUMENTS = {
     "namespaces": {

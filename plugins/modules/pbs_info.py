@@ -128,12 +128,12 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.api import backup_startup
 from ..module_utils.api.client import BACKUP_CONNECTION_SPEC, Client
+from ..module_utils.catalog.usage import existing_losses
 from ..module_utils.core import errors
-from ..module_utils.core.masking import Module
+from ..module_utils.core.secrecy.masking import Module
 from ..module_utils.core.wait import Deadline
 from ..module_utils.health import backup_server
-from ..module_utils.node.machine import Machine
-from ..module_utils.resources.relations import existing_losses
+from ..module_utils.machine.machine import Machine
 
 
 def read(client: Client) -> dict[str, Any]:

@@ -235,13 +235,13 @@ from collections.abc import Set as AbstractSet
 from typing import Any, NamedTuple
 
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
+from ..module_utils.catalog import batch
+from ..module_utils.catalog import planned as operations
 from ..module_utils.core import errors, variables
 from ..module_utils.core.effects import EFFECTS, INTERRUPTS, MOVES_DATA, Change
 from ..module_utils.core.findings import Finding
-from ..module_utils.core.masking import HIDDEN, Module, masked, secrets
+from ..module_utils.core.secrecy.masking import HIDDEN, Module, masked, secrets
 from ..module_utils.core.wording import changes_in
-from ..module_utils.operations import planned as operations
-from ..module_utils.resources import batch
 from ..module_utils.resources.cluster import Node
 
 TEXTS = {"type": "list", "elements": "str", "default": []}
@@ -343,7 +343,7 @@ def compare(module: _Module) -> dict[str, Any]:
 
 def _recall(module: _Module, connections: batch.Connections) -> None:
     if module.params["tracking"] and not module.params["stopped"]:
-        from ..module_utils.resources.tracking import run as tracking
+        from ..module_utils.catalog.tracking import run as tracking
 
         tracking.recall(connections, module.params["tracking"])
 
@@ -352,7 +352,7 @@ def _track(module: _Module, connections: batch.Connections, planned: list[dict[s
     """If resources differ, the run may still be refused, and the step that changes them writes the record."""
     if module.params["stopped"] or not module.params["tracking"]:
         return {}
-    from ..module_utils.resources.tracking import run as tracking
+    from ..module_utils.catalog.tracking import run as tracking
 
     differs = any(line["id"] == "resources.cluster" for line in planned if line["kind"] != "unknown")
     waiting = [tracking.CLUSTER] if differs else []

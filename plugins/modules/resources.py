@@ -88,14 +88,14 @@ notes:
 from typing import Any
 
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
+from ..module_utils.catalog import batch
+from ..module_utils.catalog.batch_module import BatchModule
+from ..module_utils.catalog.tracking import run as tracking
 from ..module_utils.core.errors import ProxmoxError
-from ..module_utils.core.history import recorder
+from ..module_utils.history import recorder
+from ..module_utils.lease import shutdown_record
 from ..module_utils.lease.turn import in_turn
-from ..module_utils.node import shutdown_record
-from ..module_utils.node.machine import Machine
-from ..module_utils.resources import batch
-from ..module_utils.resources.batch_module import BatchModule
-from ..module_utils.resources.tracking import run as tracking
+from ..module_utils.machine.machine import Machine
 from ..module_utils.resources.tracking.tasks import remembering_members
 
 

@@ -60,10 +60,10 @@ from dataclasses import asdict
 from typing import Any
 
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
+from ..module_utils.catalog import batch
+from ..module_utils.catalog.batch_module import BatchModule
 from ..module_utils.core import errors
 from ..module_utils.gather import differences
-from ..module_utils.resources import batch
-from ..module_utils.resources.batch_module import BatchModule
 
 
 def _main(module: BatchModule) -> dict[str, Any]:

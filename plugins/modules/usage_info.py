@@ -167,17 +167,17 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.api.client import CONNECTION_SPEC, Client
 from ..module_utils.api.connection import Api
+from ..module_utils.backups import gaps
+from ..module_utils.backups.catalog import Catalog
+from ..module_utils.catalog.usage import existing_losses, existing_risks
 from ..module_utils.core import errors, units
 from ..module_utils.core.errors import ApiError, InputError, ProxmoxError
 from ..module_utils.core.findings import Invalid
-from ..module_utils.core.masking import Module
-from ..module_utils.guests.guest import Guest
+from ..module_utils.core.secrecy.masking import Module
+from ..module_utils.guest_config.guest import Guest
 from ..module_utils.health import backups, capacity
-from ..module_utils.node.machine import Machine
-from ..module_utils.resources.backups import gaps
-from ..module_utils.resources.backups.catalog import Catalog
-from ..module_utils.resources.relations import existing_losses, existing_risks
-from ..module_utils.restores.journal import Journal, State
+from ..module_utils.machine.machine import Machine
+from ..module_utils.restore.journal import Journal, State
 from ..module_utils.view.cluster import ClusterView
 
 Row = dict[str, Any]

@@ -27,10 +27,10 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api  # noqa: E402
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd.disks import Disks  # noqa: E402
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ProxmoxError  # noqa: E402
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import shared_lvm  # noqa: E402
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.converge import converge_storages  # noqa: E402
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources, storage  # noqa: E402
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine  # noqa: E402
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine  # noqa: E402
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import shared_lvm  # noqa: E402
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.converge import converge_storages  # noqa: E402
 from pvestandin import dispatch, registry  # noqa: E402
 
 

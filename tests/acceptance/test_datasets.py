@@ -91,7 +91,7 @@ def gather(site: Site) -> dict[str, Any]:
     script = """
 import json
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import datasets, iscsi, resources
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 found = resources.Found()
 datasets.gather(Machine(), found)
 iscsi.gather(Machine(), found)

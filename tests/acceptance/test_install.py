@@ -22,7 +22,7 @@ from typing import Any
 import pytest
 import redfish
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.bmc import ARGUMENTS, converge
+from ansible_collections.baremetal.proxmox.plugins.module_utils.bmc.machines import ARGUMENTS, converge
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install import server as install_server
 from fileserver import FileServer
 from pve_rehearsal.rack.metal import installer

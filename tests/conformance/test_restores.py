@@ -12,9 +12,9 @@ import os
 import backup_rig
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import on_cluster as flow
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.modules.guest_restore import GuestRestore
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
 DISK = "guests:110/vm-110-disk-0.raw"

@@ -10,7 +10,12 @@ from types import SimpleNamespace
 from typing import Any
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import ENVIRONMENT, Cli, Command, Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import (
+    ENVIRONMENT,
+    Cli,
+    Command,
+    Output,
+)
 from pve_rehearsal.rack.rack import Rack
 
 from .recording import Answer

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import ceph_keys, packages
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.upgrade import local as ceph_release_local
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError, Timeout
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.updates import simulation
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph_keys, commands, packages
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.upgrade.updates import simulation
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.node import fake_apt
 
 from .programs import lock

@@ -12,7 +12,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd import leftovers, removal
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd_map import OsdMap
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.osd_world import OsdWorld
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_ceph_upgrade

@@ -12,8 +12,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.link_sta
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.membership import read_membership
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster import test_corosync, test_links
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.network import test_in_service
 

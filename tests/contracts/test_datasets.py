@@ -6,8 +6,8 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.datasets import converge, steps, tree
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.datasets import converge, steps, tree
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.disks.fake_zfs import Zfs
 
 from .programs import Node

@@ -7,8 +7,8 @@ import subprocess
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Timeout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import guard, node
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 
 from .programs import FILE, lock
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.iscsi import runner, steps
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.iscsi import runner, steps
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.disks.fake_iscsi import Initiator
 
 from .programs import Node

@@ -10,9 +10,9 @@ import uuid
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd import apply, disks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware import lvm
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware import lvm
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Command
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.osd_world import OsdWorld, tags
 
 from .programs import Node

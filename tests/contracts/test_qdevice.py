@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import corosync
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands
 
 SERVER = "$(awk '$1 == \"host:\" {print $2}' /etc/corosync/corosync.conf)"
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import boto3
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources import rgw
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.common import CephModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.rgw import S3Bucket, S3User
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph import rgw
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.common import CephModule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.rgw import S3Bucket, S3User
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_ceph_rgw_tables as tables
 

@@ -6,9 +6,9 @@ import dataclasses
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import takeover, zpool_import
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import zfs
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware import zfs
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import takeover, zpool_import
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.disks import fake_disks
 from pve_rehearsal.standin.pvestandin import volumes
 

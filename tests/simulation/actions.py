@@ -225,7 +225,7 @@ def run_module(host, name, arguments, check_mode, environment):
 @contextlib.contextmanager
 def _as_module(environment):
     root = Path(os.environ["PVE_STANDIN_ROOT"])
-    load("module_utils.core.history.store").PMXCFS = root / "etc/pve"
+    load("module_utils.history.store").PMXCFS = root / "etc/pve"
     (root / "etc/pve/local").unlink(missing_ok=True)
     (root / "etc/pve/local").symlink_to(f"nodes/{root.name}")
     os.environ.update(environment)

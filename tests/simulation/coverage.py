@@ -10,10 +10,13 @@ from dataclasses import dataclass
 from .collection import ROOT
 
 _UTILS = ROOT / "plugins/module_utils"
-AREAS = {"guests": _UTILS / "resources/guests", "restores": _UTILS / "restores", "recovery": _UTILS / "node_loss"}
+AREAS = {"guests": _UTILS / "guests", "restores": _UTILS / "restore", "recovery": _UTILS / "recover"}
 # Of these, only the refusals are reported
-GUARDED = {name: _UTILS / name for name in ("resources", "maintenance", "power", "control", "view", "gate")}
-_UNPLAYED = re.compile("ceph|pbs|sdn")
+_OTHERS = (
+    "resources catalog access firewall ha datacenter backups storage/resources drain upgrade shutdown control view gate"
+)
+GUARDED = {name: _UTILS / name for name in _OTHERS.split()}
+_UNPLAYED = re.compile("ceph|pbs|sdn|file_backup")
 # Calls that change something by themselves: requests to the API, programs on a node, and changes of files
 _WRITING = re.compile(
     r"(.*\.)?_?(api|client)\.(post|post_within|put|delete)"

@@ -3,8 +3,8 @@
 from .collection import load
 from .inventory import LISTINGS, SECRET, SECRETS, is_absent, list_items, split_words
 
-_KINDS = load("module_utils.core.kinds")
-_RESOURCES = {resource.module: resource for resource in load("module_utils.resources.all").RESOURCES}
+_KINDS = load("module_utils.definitions.kinds")
+_RESOURCES = {resource.module: resource for resource in load("module_utils.catalog.all").RESOURCES}
 _JOBS = "pve_datacenter_replication_jobs"
 _TEXTS = ("plain", "two words", "50% of $HOME: 'ü'")
 _PRIVILEGES = ("VM.Audit", "VM.Console", "VM.PowerMgmt", "Datastore.Audit")

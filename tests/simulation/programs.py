@@ -12,7 +12,7 @@ from pvestandin.storage import datasets, records
 
 from .collection import load
 
-errors, commands = load("module_utils.core.errors"), load("module_utils.node.commands")
+errors, commands = load("module_utils.core.errors"), load("module_utils.machine.commands")
 _SILENT = ("ssh-keyscan", "dpkg-query", "corosync-cmapctl")
 
 

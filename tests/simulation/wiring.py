@@ -216,7 +216,7 @@ def _wire_standin():
 
 
 def _wire_machine():
-    machine, commands = load("module_utils.node.machine").Machine, load("module_utils.node.commands")
+    machine, commands = load("module_utils.machine.machine").Machine, load("module_utils.machine.commands")
     create, read_bytes, lstat = machine.__init__, machine.read_bytes, machine.lstat
 
     def read_with_guest_list(self, path):
@@ -242,10 +242,10 @@ def _wire_machine():
     socket.gethostname, os.geteuid = paths.node_name, lambda: 0
     socket.socket.connect = socket.socket.connect_ex = socket.socket.sendto = _refuse_network
     socket.getaddrinfo = programs.resolve
-    lockout = load("module_utils.resources.firewall.lockout")
+    lockout = load("module_utils.firewall.lockout")
     lockout.ssh_port, lockout.ssh_peers = lambda: 22, lambda _port: {CONTROLLER}
     syslog.syslog = lambda *words: WIRING.journal.append(words[-1])
-    load("module_utils.maintenance.answers").probe = lambda _machine, asked: programs.probe(WIRING.world, asked)
+    load("module_utils.upgrade.answers").probe = lambda _machine, asked: programs.probe(WIRING.world, asked)
 
 
 class _NoBaton:
@@ -258,12 +258,12 @@ def _wire_collection():
     client = load("module_utils.api.client")
     for user in (client, load("module_utils.api.status")):
         user.local_session, user.DirectReader = lambda: WIRING, lambda session: session
-    load("module_utils.operations.on_cluster").local_session = client.local_session
+    load("module_utils.gate.on_cluster").local_session = client.local_session
     load("module_utils.gate.converge").local_session = client.local_session
     client.Client.installed = True
     load("module_utils.core.wait").of_thread = _NoBaton()
     load("module_utils.ceph.connection").installed = lambda *_root: False
-    load("plugin_utils.phases.power")._own_macs = lambda: WIRING.world.controller_macs
+    load("plugin_utils.shutdown.phases.power")._own_macs = lambda: WIRING.world.controller_macs
     # no code is sent anywhere
     load("plugin_utils.shipping.subjects").code = lambda *_arguments: {}
     load("plugin_utils.common.turns")._age = lambda: 0.0

@@ -9,10 +9,10 @@ from pathlib import Path
 import forked_playbook
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import private_paths
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hooks
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import private_paths
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.phases import hooks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import remark
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ill_cluster import node
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 import yaml
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory import lae
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.releases import untested
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation import lae
 from validate_in_process import judge
 
 BRIDGE = {"name": "vmbr0", "bridge_ports": ["eno1"], "addresses": ["{{ ansible_host }}/24"]}

@@ -3,18 +3,18 @@
 import pytest
 from ansible import template
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import apt_sources, debian_archive
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import corosync, link_plan, membership
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.plan import Link
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import host as gather_host
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.interfaces import adoptable
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces.plan import plan_interfaces
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import apt_sources, debian_archive
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather.inventory_files import Draft, Machine
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import SEEN, Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import Values
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import SEEN, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.gathered import make_valid
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import Values
 from validate_in_process import judge
 
 NICS = ["nic0", "nic1", "nic2"]

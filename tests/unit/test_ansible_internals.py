@@ -25,10 +25,10 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.vault imp
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.history.steps import has_rescue
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.facts import PreviewedFacts
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.vaults import vaulted_variables
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hints
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import hints
 
 MODULE = """
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.masking import Module
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.secrecy.masking import Module
 
 class Probe(Module):
     def prepare(self):

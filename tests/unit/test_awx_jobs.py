@@ -14,9 +14,9 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.phases import backup
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common import awx
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_power_steps import Hostvars
 from site_playbook import ROOT, Play
 

@@ -11,10 +11,10 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, artifacts, tasks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line, remark
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from awx_job import ROOT, WORKFLOW, handed_over, launch
 
 STEP = STEPS["resources.cluster"]

@@ -8,15 +8,12 @@ import selfsigned
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.certificates import fingerprint
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.certificates import fingerprint
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups import key_files
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import (
-    backup,
-    backup_server,
-    file_backup,
-    guest_system,
-)
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.phases import backup, file_backup
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.host.phases import guest_system
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.pbs.phases import backup_server
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from validate_in_process import judge
 
 STORE = {"name": "store1", "path": "/srv/store1", "gc_schedule": "daily"}

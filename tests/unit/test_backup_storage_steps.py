@@ -7,8 +7,9 @@
 import json
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup, file_backup, guest, survivors
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.model import Problem
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.phases import backup, file_backup, survivors
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.phases import guest
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.model import Problem
 from test_backup_inventories import GUESTS, STORAGE, TOKEN, WIKI, host
 
 ACME = {"ansible_host": "192.0.2.31", "pbs_server_certificate_domains": [{"domain": "pbs1.example.org"}]}

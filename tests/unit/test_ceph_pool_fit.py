@@ -3,8 +3,8 @@
 import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import SEEN, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import SEEN, Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ceph_plan import NETWORK, none
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ceph_steps import HOSTS, Hosts

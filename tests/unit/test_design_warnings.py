@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.design import IDS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.design import IDS
 from validate_in_process import judge
 
 SLOW = {"name": "bond0", "slaves": ["eno1", "eno2"], "bond_mode": "802.3ad", "addresses": ["{{ ansible_host }}/24"]}

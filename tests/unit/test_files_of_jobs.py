@@ -8,8 +8,8 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import lasting
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.rules import controller_files
 from ansible_collections.baremetal.proxmox.tests.unit.validate_in_process import judge
 

@@ -5,9 +5,9 @@ import re
 import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.rules import is_for_feature
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import firewall
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.rules import is_for_feature
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.firewall.phases import firewall
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from validate_in_process import judge
 
 HOSTS = "[pve]\npve1 ansible_host=192.0.2.11\npve2 ansible_host=192.0.2.12\n"

@@ -1,7 +1,9 @@
 """From the interfaces of the inventory to their module."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import network, server_network, verify
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.phases import verify
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.network.phases import network
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.pbs.phases import server_network
 from test_backup_inventories import host
 
 ABSENT = {"name": "vmbr1", "state": "absent"}

@@ -12,10 +12,10 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.parsers import tidied
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.findings import Place
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.keys import VALID
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.resources import HELD
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.specs import Checker
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Values
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.guest_keys import VALID
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.resources import HELD
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.specs import Checker
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import SPECS, Values
 from jsonschema import Draft7Validator
 from referencing import Registry, Resource
 from validate_in_process import judge

@@ -1,18 +1,26 @@
 """Imports point down."""
 
 import ast
+from collections import Counter
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 
 PLUGINS = Path(__file__).parents[2] / "plugins"
 # From the top. A package may import those after it. Above all are the plugins, which import no other plugins.
 CONTROLLER = (
-    "shipping history plan phases hooks patch validation gather verify accept report preflight install guests"
-    " alerts backups certificates ceph cluster network host disks updates common"
+    "shipping history plan catalog"
+    " recover validation gather accept restore shutdown install upgrade health"
+    " pbs preflight cluster ceph hooks resources backups storage alerts security sdn access certificates host ha guests"
+    " firewall network apt"
+    " steps inventory common"
 )
 NODE = (
-    "operations accept gather node_loss alerts health security power maintenance restores recovery certificates"
-    " resources disks gate sdn network cluster ceph control view lease bmc bmc_clients guests api node core"
+    "gather catalog"
+    " accept recover restore upgrade drain renumber shutdown"
+    " pbs certificates firewall ha guests datacenter backups access storage sdn alerts health security gate network cluster"
+    " ceph host"
+    " resources control view lease api"
+    " apt bmc guest_config hardware interfaces machine definitions history core"
 )
 ORDER = [(top, name) for top, names in (("plugin_utils", CONTROLLER), ("module_utils", NODE)) for name in names.split()]
 
@@ -38,11 +46,11 @@ def test_upward_import_is_detected():
     assert list(upward(("module_utils", "core", "plan"), text)) == ["module_utils.api.client"]
 
 
-GUESTS = ("module_utils", "resources", "guests")
+GUESTS = ("module_utils", "guests")
 # From the top. Each room may import those after it.
 GUEST_ROOMS = (
-    "vm container common",
-    "run report review logins migration migration_plan move convoy local_volumes rollback rollback_start actions snapshot",
+    "modules vm container common",
+    "run report review logins migration migration_plan move convoy local_volumes rollback rollback_start snapshot",
     "rebuild",
     "apply",
     "checks",
@@ -50,31 +58,31 @@ GUEST_ROOMS = (
     "reading",
     "image_files images",
     "options fields slots foreign",
-    "records node_files",
+    "node_files",
 )
-GUEST_PACKAGES = [PLUGINS / "module_utils/guests", *PLUGINS.joinpath(*GUESTS).glob("[!_]*/")]
+GUEST_PACKAGES = [PLUGINS / "module_utils/guest_config", *PLUGINS.joinpath(*GUESTS).glob("[!_m]*/")]
 
 
 def upward_among_guests(module, text):
     levels = {name: level for level, room in enumerate(GUEST_ROOMS) for name in room.split()}
     for name in imported(module, text):
-        if name[:3] == GUESTS and len(name) > 3 and levels[name[3]] < levels[module[3]]:
+        if name[:2] == GUESTS and len(name) > 2 and levels[name[2]] < levels[module[2]]:
             yield ".".join(name)
 
 
 def test_imports_among_guests_point_down():
-    modules = {module: text for module, text in sources().items() if module[:3] == GUESTS}
+    modules = {module: text for module, text in sources().items() if module[:2] == GUESTS}
     assert [name for module, text in modules.items() for name in upward_among_guests(module, text)] == []
 
 
 def test_check_that_imports_a_write_is_detected():
     found = upward_among_guests((*GUESTS, "checks", "volumes"), "from ..apply import create")
-    assert "module_utils.resources.guests.apply.create" in found
+    assert "module_utils.guests.apply.create" in found
 
 
-def test_no_folder_of_guests_has_more_than_25_files():
-    for folder in (PLUGINS.joinpath(*GUESTS), *GUEST_PACKAGES):
-        assert 1 < len(list(folder.glob("*.py"))) <= 25, folder
+def test_no_folder_has_more_than_25_files():
+    sizes = Counter(file.parent for file in PLUGINS.glob("*_utils/**/*.py"))
+    assert [folder for folder, size in sizes.items() if size > 25] == []
 
 
 def test_packages_of_guests_have_no_untyped_names():

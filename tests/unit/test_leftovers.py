@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import records
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import records
 
 ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs/terraform.md").read_text().partition("## What the collection leaves behind")[2]

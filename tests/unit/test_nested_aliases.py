@@ -6,7 +6,7 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks import vaults
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.raw import is_vaulted
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.raw import is_vaulted
 from validate_in_process import judge
 
 LEVELS = 12

@@ -14,8 +14,8 @@ import sys
 from ansible.module_utils.testing import patch_module_args
 from ansible.parsing.dataloader import DataLoader
 from {PLUGINS}.modules import planned_changes
-from {PLUGINS}.plugin_utils.phases.context import Run
-from {PLUGINS}.plugin_utils.phases.registry import STEPS
+from {PLUGINS}.plugin_utils.steps.context import Run
+from {PLUGINS}.plugin_utils.catalog.registry import STEPS
 from {PLUGINS}.plugin_utils.plan import comparison
 
 step = STEPS["host.greeting"]
@@ -112,7 +112,7 @@ def append(copy):
 
 def add_step(append, phase, name, file=None):
     append(
-        f"plugins/plugin_utils/phases/{phase}.py",
+        next(ROOT.glob(f"plugins/plugin_utils/*/phases/{phase}.py")).relative_to(ROOT),
         f'@PHASE.step("node_greeting")\ndef {name}(host):\n    yield Call()\n',
     )
     if file:
@@ -154,6 +154,6 @@ def test_generator_refuses_two_orders_of_the_same_steps(copy, append):
 def test_registry_keeps_a_step_that_the_order_lacks(copy, append):
     add_step(append, "storage", "zfs_dataset")
     add_step(append, "restore", "extra")
-    names = run(copy, "-c", f"from {PLUGINS}.plugin_utils.phases.registry import STEPS; print(*STEPS)").split()
+    names = run(copy, "-c", f"from {PLUGINS}.plugin_utils.catalog.registry import STEPS; print(*STEPS)").split()
     assert "storage.zfs_dataset" in names
     assert "restore.extra" not in names

@@ -29,7 +29,7 @@ print(json.dumps([*verdict.errors, *verdict.warnings]))
 GATHERED = """
 import json
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.all import RESOURCES
 
 class Api:
     exclusion = None
@@ -104,7 +104,7 @@ def test_site_runs_it(copy: Path) -> None:
     script = """
 import json, sys
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
 run = Run({"pve_datacenter_notices": [{"id": "welcome"}]}, DataLoader(), only=["datacenter"])
 print(json.dumps(task(run, "resources.cluster").calls[0].arguments["config"]["notice"]))

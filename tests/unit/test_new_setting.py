@@ -8,8 +8,8 @@ import yaml
 from collection_copy import ROOT, attempt, copied, run
 
 PLUGINS = "ansible_collections.baremetal.proxmox.plugins"
-OPTIONS, SETTINGS = "plugins/module_utils/node/options.py", "plugins/module_utils/node/settings.py"
-PHASE = "plugins/plugin_utils/phases/host.py"
+OPTIONS, SETTINGS = "plugins/module_utils/host/options.py", "plugins/module_utils/host/settings.py"
+PHASE = "plugins/plugin_utils/host/phases/host.py"
 # From the variable to the file and back
 ROUND_TRIP = f"""
 import json, sys
@@ -18,11 +18,11 @@ from ansible.module_utils.testing import patch_module_args
 from ansible.parsing.dataloader import DataLoader
 from {PLUGINS}.module_utils.gather import host as gather
 from {PLUGINS}.module_utils.gather.resources import Found
-from {PLUGINS}.module_utils.node.machine import Machine
-from {PLUGINS}.module_utils.operations import node_settings as operation
+from {PLUGINS}.module_utils.machine.machine import Machine
+from {PLUGINS}.module_utils.host.modules import node_settings as operation
 from {PLUGINS}.modules import planned_changes
-from {PLUGINS}.plugin_utils.phases.context import Run
-from {PLUGINS}.plugin_utils.phases.registry import STEPS
+from {PLUGINS}.plugin_utils.steps.context import Run
+from {PLUGINS}.plugin_utils.catalog.registry import STEPS
 from {PLUGINS}.plugin_utils.plan import comparison
 
 machine = Machine(Path(sys.argv[1]))

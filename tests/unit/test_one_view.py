@@ -28,15 +28,20 @@ SLOTS = re.compile(r"(?<![a-z/])(ide|sata|scsi|virtio|efidisk|tpmstate|mp|unused
 WRITES = {"post", "post_within", "put", "delete", "change", "Edit", "Pin", "_shorter"}
 
 # These call the API of a backup server, whose paths look the same
-BACKUP_SERVER = ("modules/pbs_", "module_utils/health/server_", "module_utils/recovery/", "module_utils/resources/pbs/")
+BACKUP_SERVER = (
+    "modules/pbs_",
+    "module_utils/health/server_",
+    "module_utils/pbs/recovery/",
+    "module_utils/pbs/resources/",
+)
 # By file, the number of reads of the table that a resource definition manages
 OWN_TABLES = {
     "resources/cluster.py": 1,
-    "resources/guests/apply/lock_timeouts.py": 1,
-    "resources/guests/apply/update.py": 1,
-    "resources/guests/options/lxc_lines.py": 1,
-    "resources/guests/reading/existing.py": 2,
-    "resources/guests/snapshot.py": 1,
+    "guests/apply/lock_timeouts.py": 1,
+    "guests/apply/update.py": 1,
+    "guests/options/lxc_lines.py": 1,
+    "guests/reading/existing.py": 2,
+    "guests/snapshot.py": 1,
 }
 # By file, the number of other reads, and why they do not go through the view
 READS = {
@@ -50,17 +55,17 @@ READS = {
     "cluster/join.py": (1, "asks another machine, before there is a common cluster"),
     "cluster/peer.py": (1, "asks another machine, before there is a common cluster"),
     "gate/arming.py": (1, "needs the state of the watchdogs, which only it changes"),
-    "maintenance/references.py": (2, "rewrites all HA rules and groups, also those that are not in force"),
-    "node/file_backup_runner.py": (1, "is a script that runs without the collection"),
-    "operations/storage_pbs_fingerprint.py": (1, "has only a client, and rewrites the rows that it reads"),
-    "resources/guests/rollback.py": (1, "shows the settings in its diff with the types of the API"),
-    "resources/sdn/staging.py": (1, "wants the zones in that list"),
-    "restores/drill.py": (1, "needs the free memory of this moment, not that of pvestatd"),
-    "restores/restorer.py": (1, "asks for the end of a task that the list has not noticed"),
+    "recover/leaving/references.py": (2, "rewrites all HA rules and groups, also those that are not in force"),
+    "api/file_backup_runner.py": (1, "is a script that runs without the collection"),
+    "backups/modules/storage_pbs_fingerprint.py": (1, "has only a client, and rewrites the rows that it reads"),
+    "guests/rollback.py": (1, "shows the settings in its diff with the types of the API"),
+    "sdn/staging.py": (1, "wants the zones in that list"),
+    "restore/drill.py": (1, "needs the free memory of this moment, not that of pvestatd"),
+    "restore/restorer.py": (1, "asks for the end of a task that the list has not noticed"),
     "plugin_utils/guests/discovery.py": (4, "serves the inventory plugin, with a client on the controller"),
 }
 # The source does not tell the path of these, so only this list knows them
-HIDDEN_READS = {"node_loss/release.py": (1, "asks whether the HA resource or group in its record still exists")}
+HIDDEN_READS = {"recover/release.py": (1, "asks whether the HA resource or group in its record still exists")}
 
 
 @cache
@@ -191,7 +196,7 @@ def test_few_reads_are_outside_the_view():
     ],
 )
 def test_read_is_detected(text):
-    assert Source("module_utils/power/any.py", ast.parse(text)).count_reads() == 1
+    assert Source("module_utils/shutdown/any.py", ast.parse(text)).count_reads() == 1
 
 
 def test_only_control_starts_and_stops_guests():
@@ -204,7 +209,7 @@ def test_only_control_starts_and_stops_guests():
 
 def test_only_devices_has_patterns_for_the_slots_of_disks():
     # volumes.py only chooses among the buses from which an installer boots
-    allowed = ["module_utils/guests/devices.py", "plugin_utils/guests/volumes.py"]
+    allowed = ["module_utils/guest_config/devices.py", "plugin_utils/guests/volumes.py"]
     assert [name for name, text in read_texts().items() if SLOTS.search(text)] == allowed
     assert all(map(SLOTS.search, (r"(?:ide|sata|scsi|virtio|mp)\d+", "scsi[0-9]+", r"(unused|net)(\d+)")))
 

@@ -10,16 +10,14 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import (
-    backup,
-    base,
-    ceph_cluster,
-    cluster,
-    guest,
-    resources,
-)
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import Values
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.phases import backup
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.phases import ceph_cluster
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.cluster.phases import cluster
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.phases import guest
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.host.phases import base
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import Values
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources.phases import resources
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_no_drift import first_node
 from validate_in_process import judge
 

@@ -4,8 +4,8 @@ import json
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import private_paths
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import private_paths
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks import host_facts, private_files
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, hook_lines
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page

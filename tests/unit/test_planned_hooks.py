@@ -4,9 +4,9 @@ import json
 
 import pytest
 from ansible.vars.manager import VariableManager
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.diffs import changed_lines
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.facts import PreviewedFacts
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import remark
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page

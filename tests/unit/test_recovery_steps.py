@@ -3,8 +3,8 @@
 import base64
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup_recovery, backup_server
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import READ
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.pbs.phases import backup_recovery, backup_server
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import READ
 from test_backup_inventories import STORAGE, STORE, host
 
 PULL = {"id": "copy", "store": "far", "ns": "one", "remote": "main", "remote_store": "store1", "remove_vanished": True}

@@ -10,8 +10,8 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.removal_edits import list_edits
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.recover.phases.removal_edits import list_edits
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from validate_in_process import judge
 
 from inventories import corpus

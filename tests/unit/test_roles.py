@@ -6,8 +6,8 @@ import re
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION, STEPS
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import POSITION, STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import SPECS
 
 ROLES = Path(__file__).parents[2] / "roles"
 
@@ -33,8 +33,13 @@ def test_python_is_bootstrapped_in_one_place():
 def test_phase_that_lists_its_variables_leaves_none_out(phase):
     """These pass only some variables on as they are, so they cannot take the names from their modules."""
     role, utils = f"pve_{phase}", ROLES.parent / "plugins/plugin_utils"
-    own = (utils / f"phases/{phase}.py").read_text()
-    files = [*utils.glob("phases/*.py"), *ROLES.glob(f"{role}/tasks/*.yml"), *ROLES.parent.glob("playbooks/*.yml")]
+    own = next(utils.glob(f"*/phases/{phase}.py")).read_text()
+    files = [
+        *utils.glob("*/phases/*.py"),
+        *utils.glob("steps/*.py"),
+        *ROLES.glob(f"{role}/tasks/*.yml"),
+        *ROLES.parent.glob("playbooks/*.yml"),
+    ]
     named = {
         word
         for file in files

@@ -31,14 +31,14 @@ def test_a_seed_gives_its_story_whatever_came_before(tmp_path):
 def test_coverage_tells_what_has_run_from_what_has_not(tmp_path):
     output = simulate("--seed=2", "--stories=1", "--length=4", "--coverage", f"--lines={tmp_path}/lines.json")
     missed = output.partition("Each write that never ran:")[2]
-    assert "resources/guests/rollback.py" in missed
+    assert "guests/rollback.py" in missed
     assert "self.api.delete(entry.path)" in missed
     assert "power.stop(" in missed
     assert "api.get(" not in missed
     ran, found = map(int, re.search(r"writes that ran: (\d+) of (\d+)", output).groups())
     assert 0 < ran == found - len(re.findall(r"\.py:\d+  ", missed))
     lines = json.loads((tmp_path / "lines.json").read_text())["2"]
-    assert lines["plugins/module_utils/resources/guests/apply/create.py"]
+    assert lines["plugins/module_utils/guests/apply/create.py"]
 
 
 def test_fixed_faults_stay_fixed():

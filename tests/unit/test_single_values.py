@@ -8,7 +8,7 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import Values
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import Values
 from ansible_collections.baremetal.proxmox.tests import selfsigned
 from validate_in_process import judge
 

@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import registry
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run, variable_of
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registered import REGISTERED
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog import registry
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import catalog
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run, variable_of
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.registered import REGISTERED
 
 ROOT = Path(__file__).parents[2]
 KNOWN = catalog.load_all()

@@ -20,6 +20,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.baremetal.proxmox.plugins.module_utils.accept import own_guests
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access import secret_files
 from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import (
     incidents,
     proof,
@@ -28,52 +29,47 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import (
     watch_setup,
 )
 from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts.options import WATCH_CONFIG
-from ansible_collections.baremetal.proxmox.plugins.module_utils.api import backup_proof
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api import backup_proof, file_backup_runner
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import VIRTUAL_ENVIRONMENT
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import ceph_record
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups import file_backup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import quorum
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd import disk_safety
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.rgw import S3User
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import membership
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.formats import NewerFormat
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading as history
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import store as history_store
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import boot_disk
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.iscsi import runner as iscsi_runner
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.iscsi import service as iscsi
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import site as gathered_site
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.config import GuestConfig
-from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses, turn_record
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.config import GuestConfig
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.image_files import versions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.options import notes, tags
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.rebuild import journal as rebuilds
+from ansible_collections.baremetal.proxmox.plugins.module_utils.history import reading as history
+from ansible_collections.baremetal.proxmox.plugins.module_utils.history import store as history_store
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses, shutdown_record, turn_record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import record as lease
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import release
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import configuration
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import _MARKED, MARKS, Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import guard, transaction
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import (
-    ceph_record,
-    configuration,
-    file_backup,
-    file_backup_runner,
-    shutdown_record,
-)
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import _MARKED, MARKS, Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import config_stash
-from ansible_collections.baremetal.proxmox.plugins.module_utils.recovery import record as recovery
-from ansible_collections.baremetal.proxmox.plugins.module_utils.recovery import sharing
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access import secret_files
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.rgw import S3User
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import records
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.image_files import versions
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.options import notes, tags
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild import journal as rebuilds
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.recovery import record as recovery
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.recovery import sharing
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover import config_stash
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import records
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import record as tracking
-from ansible_collections.baremetal.proxmox.plugins.module_utils.restores import journal as restores
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore import journal as restores
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import boot_disk
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.iscsi import runner as iscsi_runner
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.iscsi import service as iscsi
+from ansible_collections.baremetal.proxmox.plugins.module_utils.upgrade import release
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept import earlier
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups import key_files, storages
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import project
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.reservations import Reservations
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.addresses.reservations import Reservations
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.report import changes, page
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install import progress
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install import server as install_server
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, artifacts
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import changes, page
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.updates import saved_plan
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.upgrade import saved_plan
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_ceph_rgw_tables as rgw
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_file_backup as file_backups
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils import week

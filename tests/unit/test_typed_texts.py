@@ -3,7 +3,7 @@
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import Values
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import Values
 from validate_in_process import judge
 
 VM = {"name": "app", "kind": "vm", "vmid": 300}

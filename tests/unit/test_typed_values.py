@@ -11,15 +11,15 @@ import yaml
 from ansible import template
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.batch import checked, runners
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import parsers
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import read_wanted
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Invalid
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.batch import checked, runners
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import read_wanted
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.all_entries import describe
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.site import Site
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.files import ambiguous
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Shared, Values
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.files import ambiguous
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import SPECS, Shared, Values
 from validate_in_process import judge
 
 trusted = template.trust_as_template

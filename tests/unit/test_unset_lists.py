@@ -9,14 +9,15 @@ import yaml
 from ansible import template
 from ansible.errors import AnsibleLookupError
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError, Refused
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import declarations, resources
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory import removed
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.presence import LISTS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import SPECS, Values
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import tasks
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation import removed
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.presence import LISTS
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Values
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources import declarations
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources.phases import resources
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from site_playbook import ROOT
 from validate_in_process import judge
 

@@ -21,8 +21,8 @@ from typing import Any
 
 from ..core.errors import ProxmoxError
 from ..core.wait import Deadline
-from ..node.files import write
-from ..node.machine import Machine
+from ..machine.files import write
+from ..machine.machine import Machine
 from .units import PREFIX
 
 DIRECTORY = f"/run/{PREFIX}"

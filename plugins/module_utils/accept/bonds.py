@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..node.hardware import bonds
-from ..node.machine import Machine
+from ..hardware import bonds
+from ..machine.machine import Machine
 
 
 def read(machine: Machine) -> dict[str, dict[str, Any]]:

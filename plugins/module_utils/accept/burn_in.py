@@ -13,8 +13,8 @@ from collections.abc import Sequence
 from typing import Any
 
 from ..core.errors import ProxmoxError
-from ..node.hardware import disks, sysfs
-from ..node.machine import Machine
+from ..hardware import disks, sysfs
+from ..machine.machine import Machine
 from .disk_latency import BROKEN, FIO
 from .disk_targets import MARGIN, Target, reserved
 from .load import Guard, document, last_line

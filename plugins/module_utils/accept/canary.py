@@ -12,19 +12,19 @@ from itertools import islice
 from typing import Any
 
 from ..api.connection import Api
+from ..apt import architectures
+from ..backups.catalog import Catalog
 from ..control import power
 from ..control.tasks import await_tasks
 from ..core.errors import ProxmoxError
 from ..core.wait import Deadline
-from ..guests.guest import VM, Guest
-from ..guests.storages import StoredVolume
-from ..guests.values import get_text
-from ..node import architectures
-from ..node.machine import Machine
-from ..resources.backups.catalog import Catalog
+from ..guest_config.guest import VM, Guest
+from ..guest_config.storages import StoredVolume
+from ..guest_config.values import get_text
+from ..machine.machine import Machine
 from ..resources.new_vmids import NewVmids
-from ..restores.restorer import Restorer
-from ..restores.space import Layout
+from ..restore.restorer import Restorer
+from ..restore.space import Layout
 from ..view.cluster import ClusterView
 from . import own_guests, qm_cleanup
 from .own_guests import Record

@@ -12,7 +12,7 @@ import tempfile
 from typing import Any
 
 from ..core.errors import ProxmoxError
-from ..node.machine import Machine
+from ..machine.machine import Machine
 from .disk_targets import MARGIN, Target, medium, reserved
 from .load import Guard, Suffering, document
 

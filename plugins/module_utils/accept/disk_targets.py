@@ -14,10 +14,10 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..core.errors import ProxmoxError
-from ..disks import luns
-from ..node.hardware import contents, disks, sysfs
-from ..node.hardware.devices import Devices
-from ..node.machine import Machine
+from ..hardware import contents, disks, sysfs
+from ..hardware.devices import Devices
+from ..machine.machine import Machine
+from ..storage import luns
 
 Disk = Mapping[str, Any]
 # Nothing is written this close to the ends, where signatures are. The disk stays empty for all programs.

@@ -18,9 +18,9 @@ from ..core.errors import InputError, ProxmoxError, Timeout
 from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..gate.links import links
-from ..node.commands import Command
-from ..node.hardware import sysfs
-from ..node.machine import Machine
+from ..hardware import sysfs
+from ..machine.commands import Command
+from ..machine.machine import Machine
 from . import bonds, probes, units
 from .load import address_of
 

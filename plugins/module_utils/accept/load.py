@@ -20,9 +20,9 @@ from ..cluster.membership import read_membership
 from ..core.errors import NotInstalled, ProxmoxError
 from ..core.wait import Deadline
 from ..gate.links import links
+from ..machine.commands import Command, Output
+from ..machine.machine import Machine
 from ..network.ping import Pinger, Target
-from ..node.commands import Command, Output
-from ..node.machine import Machine
 
 ARGUMENTS = {"stop_ms": {"type": "float", "default": 100.0}}
 _TIED = Command(("setpriv", "--pdeathsig", "KILL", "--"), rest="program")

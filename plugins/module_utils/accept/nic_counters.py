@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ..node.hardware import sysfs
-from ..node.machine import Machine
+from ..hardware import sysfs
+from ..machine.machine import Machine
 
 _NET = "/sys/class/net"
 _STATISTICS = (

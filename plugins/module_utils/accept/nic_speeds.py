@@ -9,9 +9,9 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ..node.commands import Command
-from ..node.hardware import sysfs
-from ..node.machine import Machine
+from ..hardware import sysfs
+from ..machine.commands import Command
+from ..machine.machine import Machine
 
 _SETTINGS = Command(("ethtool",), ("nic",))
 

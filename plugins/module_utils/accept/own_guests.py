@@ -9,10 +9,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ..api.connection import Api
-from ..guests.guest import Guest
-from ..node.machine import Machine
-from ..node.stored import Stored
-from ..restores.journal import Journal
+from ..guest_config.guest import Guest
+from ..machine.machine import Machine
+from ..machine.stored import Stored
+from ..restore.journal import Journal
 from ..view.cluster import ClusterView
 from .units import PREFIX
 

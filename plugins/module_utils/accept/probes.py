@@ -16,8 +16,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from ..ceph.connection import Ceph
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
+from ..machine.machine import Machine
 from ..network.ping import Target
-from ..node.machine import Machine
 from . import scratch_pool
 from .load import ping
 from .units import PREFIX

@@ -20,11 +20,10 @@ from ..api.session import Pvesh
 from ..core.errors import ProxmoxError
 from ..core.wait import Deadline
 from ..gate.arming import Arming
-from ..lease import lock
+from ..lease import lock, shutdown_record
 from ..lease.record import Record, State
-from ..node import shutdown_record
-from ..node.commands import SYSTEMCTL
-from ..node.machine import Machine
+from ..machine.commands import SYSTEMCTL
+from ..machine.machine import Machine
 
 UNIT = "baremetal-proxmox-arm-ha"
 HOME = f"/usr/local/lib/{UNIT}"

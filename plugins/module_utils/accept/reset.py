@@ -18,7 +18,7 @@ from ..core.errors import InputError, ProxmoxError, Timeout
 from ..core.findings import listed
 from ..core.reader import require_reader
 from ..core.wait import Deadline
-from ..node.machine import Machine
+from ..machine.machine import Machine
 from . import own_guests, probes, units
 from .canary import Canary
 

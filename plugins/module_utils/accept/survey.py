@@ -13,15 +13,15 @@ from typing import Any
 
 from ..api.connection import Api
 from ..cluster.membership import corosync_status, read_membership
-from ..guests.content_types import generic
-from ..guests.guest import Guest
-from ..guests.storages import Storage
-from ..node import ifupdown
-from ..node.commands import Command
-from ..node.hardware import disks, facts, nics, sysfs
-from ..node.hardware.devices import Devices
-from ..node.interfaces import file
-from ..node.machine import Machine
+from ..guest_config.content_types import generic
+from ..guest_config.guest import Guest
+from ..guest_config.storages import Storage
+from ..hardware import disks, nics, sysfs
+from ..hardware.devices import Devices
+from ..host import facts
+from ..interfaces import file, ifupdown
+from ..machine.commands import Command
+from ..machine.machine import Machine
 from ..view.cluster import ClusterView
 from . import bonds, burn_in, nic_speeds, own_guests
 from .tools import TOOLS

@@ -12,8 +12,8 @@ from typing import Any
 
 from ..core.errors import Timeout
 from ..core.wait import Deadline
-from ..node.hardware import nics
-from ..node.machine import Machine
+from ..hardware import nics
+from ..machine.machine import Machine
 from . import units
 
 

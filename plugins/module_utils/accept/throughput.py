@@ -13,8 +13,8 @@ from typing import Any
 
 from ..core.errors import NotInstalled, ProxmoxError
 from ..core.wait import Deadline
-from ..node.commands import Command
-from ..node.machine import Machine
+from ..machine.commands import Command
+from ..machine.machine import Machine
 from . import units
 from .load import Guard, document
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from ..node import packages
-from ..node.files import write
-from ..node.machine import Machine
+from ..apt import packages
+from ..machine.files import write
+from ..machine.machine import Machine
 from .units import PREFIX
 
 TOOLS = ("fio", "iperf3", "lldpd", "stress-ng")

@@ -9,8 +9,8 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 
-from ..node.commands import SYSTEMCTL, Command, value
-from ..node.machine import Machine
+from ..machine.commands import SYSTEMCTL, Command, value
+from ..machine.machine import Machine
 
 PREFIX = "baremetal-proxmox-accept"
 _UNDO = f"{PREFIX}-undo"

@@ -9,14 +9,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ..apt import packages
 from ..cluster.membership import parse_json
 from ..core import wording
-from ..core.changes import refuse
 from ..core.effects import Change
 from ..core.errors import InputError
-from ..node import packages
-from ..node.configuration import Configuration, Setting
-from ..node.machine import Machine
+from ..definitions.changes import refuse
+from ..machine.configuration import Configuration, Setting
+from ..machine.machine import Machine
 from . import mail, options, syslog, watch_setup
 
 

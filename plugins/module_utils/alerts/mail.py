@@ -10,11 +10,11 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..apt.base import BUNDLE
 from ..core.errors import InputError
-from ..node.base import BUNDLE
-from ..node.commands import Command
-from ..node.configuration import HEADER, Refresh, Setting
-from ..node.machine import Machine
+from ..machine.commands import Command
+from ..machine.configuration import HEADER, Refresh, Setting
+from ..machine.machine import Machine
 from .options import PORTS
 from .server_spool import FORWARDERS
 

@@ -22,17 +22,17 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..api.client import Client
 from ..api.product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT
+from ..api.storage_secrets import digest
 from ..cluster.membership import parse_json
 from ..core import wording
 from ..core.errors import ApiError, ConnectionLost, InputError, ProxmoxError, Timeout
 from ..core.findings import missing
 from ..core.formats import Format
-from ..core.url_secrets import mask_paths
+from ..core.secrecy.url_secrets import mask_paths
 from ..core.wait import Deadline
-from ..node.commands import Command, value
-from ..node.files import write
-from ..node.machine import Machine
-from ..node.storage_secrets import digest
+from ..machine.commands import Command, value
+from ..machine.files import write
+from ..machine.machine import Machine
 from . import mail
 
 _JOURNAL = Command(("journalctl", "--quiet", "--output=cat", "--facility=mail"), options={"since": value("--since")})

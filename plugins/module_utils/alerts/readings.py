@@ -27,12 +27,12 @@ from ..health.rows.storages import Capacity, inactive
 from ..health.sources import declared
 from ..health.sources.probe import CALL_SECONDS, Blocked, Probe
 from ..health.sources.source import Machines
-from ..node import hangs
-from ..node.machine import SERVICES, Machine
+from ..machine import hangs
+from ..machine.machine import SERVICES, Machine
 from .work import Work
 
 if TYPE_CHECKING:
-    from ..node.answer import CephInfo, ClusterInfo
+    from ..machine.answer import CephInfo, ClusterInfo
 
 # For all calls of an area together
 AREA_SECONDS = 120.0

@@ -14,10 +14,10 @@ import urllib.request
 from collections.abc import Sequence
 
 from ..core.errors import ProxmoxError
+from ..health import notify_worker
 from ..health.trouble import Trouble
-from ..node import notify_worker
-from ..node.commands import Command
-from ..node.machine import Machine
+from ..machine.commands import Command
+from ..machine.machine import Machine
 from . import server_spool
 
 TEMPLATE = "rack-watch"

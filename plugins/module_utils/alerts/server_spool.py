@@ -21,9 +21,9 @@ from uuid import uuid4
 
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
-from ..node.commands import Command, value
-from ..node.files import write
-from ..node.machine import Machine
+from ..machine.commands import Command, value
+from ..machine.files import write
+from ..machine.machine import Machine
 
 SPOOL = "/var/lib/proxmox-backup/notifications"
 QUEUE = f"{SPOOL}/queue"

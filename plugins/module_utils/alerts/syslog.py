@@ -10,10 +10,10 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ..node.base import BUNDLE
-from ..node.commands import Command
-from ..node.configuration import HEADER, Refresh, Setting
-from ..node.machine import Machine
+from ..apt.base import BUNDLE
+from ..machine.commands import Command
+from ..machine.configuration import HEADER, Refresh, Setting
+from ..machine.machine import Machine
 
 CONF = "/etc/rsyslog.d/60-baremetal-proxmox.conf"
 _CHECK = Refresh("rsyslog-check", Command(("rsyslogd", "-N1")))

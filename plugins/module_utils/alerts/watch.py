@@ -25,9 +25,10 @@ from ..health.problem import Problem, id_of
 from ..health.rows.cluster import Members, Quorum
 from ..health.table import BY_ID, Examination
 from ..health.trouble import Trouble
-from ..node import cfs, shutdown_record
-from ..node.files import write
-from ..node.machine import MARKS, Machine
+from ..lease import shutdown_record
+from ..machine import cfs
+from ..machine.files import write
+from ..machine.machine import MARKS, Machine
 from . import sending
 from .incidents import FORMAT, Ledger
 from .options import WATCH
@@ -37,7 +38,7 @@ from .watch_settings import read_settings
 from .work import Work
 
 if TYPE_CHECKING:
-    from ..node.answer import ClusterInfo
+    from ..machine.answer import ClusterInfo
 
 SHARED = "/etc/pve/priv/baremetal-proxmox-watch.json"
 OWN = f"{MARKS}/watch.json"

@@ -12,7 +12,7 @@ from typing import Any
 
 from ..cluster.membership import parse_json
 from ..core.formats import Format
-from ..node.machine import Machine
+from ..machine.machine import Machine
 from .options import WATCH_CONFIG
 
 _FORMAT = Format()

@@ -15,10 +15,10 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ..core.effects import Change
-from ..node.commands import Command
-from ..node.configuration import DAEMON_RELOAD, HEADER, Refresh, Setting
-from ..node.files import write
-from ..node.machine import Machine
+from ..machine.commands import Command
+from ..machine.configuration import DAEMON_RELOAD, HEADER, Refresh, Setting
+from ..machine.files import write
+from ..machine.machine import Machine
 from .options import WATCH_CONFIG
 from .sending import TEMPLATE
 from .watch_settings import render_settings

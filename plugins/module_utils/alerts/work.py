@@ -12,7 +12,7 @@ from ..core.errors import ProxmoxError
 from ..health.check import Quiet, Severity
 from ..health.problem import Problem
 from ..lease.record import Record
-from ..node.machine import Machine
+from ..machine.machine import Machine
 
 # A run only renews its lease in the modules that disrupt. After this time without one, it counts as interrupted.
 _PAUSE_SECONDS = 900

@@ -16,21 +16,20 @@ from contextlib import closing
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
-from ..core import master_key
 from ..core.errors import InputError, ProxmoxError
 from ..core.findings import missing
 from ..core.formats import Format, NewerFormat
-from ..node import backup_trial, storage_secrets
-from ..node.file_backup_runner import repository
-from ..node.files import write
-from ..node.machine import Machine
-from ..node.storage_secrets import KEY, MASTER_KEY, PASSWORD
+from ..machine.files import write
+from ..machine.machine import Machine
+from . import backup_trial, master_key, storage_secrets
 from .backup_storage import SECONDS, connect
 from .client import Client
 from .direct import DirectReader
+from .file_backup_runner import repository
+from .storage_secrets import KEY, MASTER_KEY, PASSWORD
 
 if TYPE_CHECKING:
-    from ..node.answer import StorageInfo
+    from ..machine.answer import StorageInfo
 
 RECORD = "/etc/pve/priv/baremetal-proxmox-backup-tests.json"
 _FORMAT = Format()

@@ -15,8 +15,8 @@ import tempfile
 import time
 
 from ..core.errors import AuthError, CliError, NotInstalled, Timeout, writing
-from ..node import commands
-from ..node.certificates import file_fingerprint
+from ..machine import commands
+from ..machine.certificates import file_fingerprint
 from .direct import DirectReader
 from .product import BACKUP_SERVER
 from .session import HttpSession, Identity, Ticket

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
-from ..node.commands import Command
-from ..node.machine import Machine
+from ..machine.commands import Command
+from ..machine.machine import Machine
 from .client import Client
 
 SERVICES = ("proxmox-backup", "proxmox-backup-proxy")

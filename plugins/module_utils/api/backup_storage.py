@@ -14,8 +14,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..core.errors import AuthError, NotInstalled, ProxmoxError
-from ..node import storage_secrets
-from ..node.machine import Machine
+from ..machine.machine import Machine
+from . import storage_secrets
 from .client import Client
 from .product import BACKUP_SERVER
 from .session import HttpSession, Token

@@ -21,12 +21,12 @@ from urllib.parse import quote, unquote
 
 from ..core import task_warnings
 from ..core.errors import ApiError, AuthError, ConnectionLost, InputError, ProxmoxError, TaskError, Timeout
-from ..core.http_secrets import header_value
 from ..core.identifiers import has_dot_segment
 from ..core.repeated import Repeated
+from ..core.secrecy.http_secrets import header_value
 from ..core.wait import Pauses, idle
-from ..node.certificates import TrustError
-from ..node.machine import Machine
+from ..machine.certificates import TrustError
+from ..machine.machine import Machine
 from . import backup_server, session
 from .direct import DirectReader
 from .product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT, Product

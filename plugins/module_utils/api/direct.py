@@ -18,7 +18,7 @@ from typing import Any, ClassVar
 from urllib.parse import quote, urlencode
 
 from ..core.errors import ConnectionLost
-from ..node.certificates import TrustError, der_fingerprint
+from ..machine.certificates import TrustError, der_fingerprint
 from .session import SILENT_SECONDS, HttpSession, Identity, PveshReader, Token
 
 _LOGIN = ("POST", "/access/ticket")

@@ -10,9 +10,9 @@ import json
 from typing import Any
 
 from ..core.errors import ProxmoxError
-from ..node import hangs
-from ..node.commands import Command
-from ..node.machine import Machine
+from ..machine import hangs
+from ..machine.commands import Command
+from ..machine.machine import Machine
 from .client import Client
 
 # With --readonly, LVM does not ask the kernel how full a pool is
@@ -55,9 +55,9 @@ def without_api(machine: Machine) -> dict[str, Any]:
 def smart(machine: Machine) -> dict[str, Any]:
     """Return C(failing_disks), and any C(damaged_disks), C(silent_disks) and C(unread) of node_info."""
     # Not at the top: most rounds of the watch do not need them
-    from ..node.hardware import disks
-    from ..node.hardware.devices import Devices
-    from ..node.hardware.smart import damage
+    from ..hardware import disks
+    from ..hardware.devices import Devices
+    from ..hardware.smart import damage
 
     found: dict[str, Any] = {"failing_disks": []}
     hung = []
@@ -80,7 +80,7 @@ def has_zfs(machine: Machine) -> bool:
 
 
 def zfs_pools(client: Client, node: str) -> list[dict[str, Any]]:
-    from ..node import zfs
+    from ..hardware import zfs
 
     path = f"/nodes/{node}/disks/zfs"
     return [zfs.health(client.get(f"{path}/{row['name']}")) for row in client.get(path)]

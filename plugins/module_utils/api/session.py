@@ -19,10 +19,10 @@ from typing import Any, Protocol
 from urllib.parse import quote
 
 from ..core.errors import ApiError, AuthError, CliError, ConnectionLost, NotInstalled, ProxmoxError, Timeout
-from ..core.http_secrets import fits_header
-from ..node import commands
-from ..node.certificates import TrustError, file_fingerprint, served_file
-from ..node.machine import Machine
+from ..core.secrecy.http_secrets import fits_header
+from ..machine import commands
+from ..machine.certificates import TrustError, file_fingerprint, served_file
+from ..machine.machine import Machine
 from .product import VIRTUAL_ENVIRONMENT, Product
 
 PMXCFS = "/etc/pve"

@@ -11,11 +11,12 @@ import time
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
+from ..apt import ceph_keys
 from ..core.errors import ApiError, ProxmoxError
 from ..core.timed_calls import TimedCalls
-from ..node import ceph_keys, hangs
-from ..node.certificates import fingerprint
-from ..node.machine import Machine
+from ..machine import hangs
+from ..machine.certificates import fingerprint
+from ..machine.machine import Machine
 from .client import Client, local_session
 from .direct import DirectReader
 

@@ -17,7 +17,7 @@ from .client import Client
 from .product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT
 
 if TYPE_CHECKING:
-    from ..core.options import Options
+    from ..definitions.running_module import RunningModule
 
 ARGUMENTS: dict[str, Any] = {"key": {"type": "str", "required": True, "no_log": True}}
 SHOWN = ("status", "message", "level", "nextduedate", "productname")
@@ -27,12 +27,12 @@ _KEYS = {
 }
 
 
-def converge(module: Options, connect: Callable[[Any], Client] = Client.from_module) -> dict[str, Any]:
+def converge(module: RunningModule, connect: Callable[[Any], Client] = Client.from_module) -> dict[str, Any]:
     with closing(connect(module)) as client:
         return _converge(module, client)
 
 
-def _converge(module: Options, client: Client) -> dict[str, Any]:
+def _converge(module: RunningModule, client: Client) -> dict[str, Any]:
     key = module.params["key"].strip()
     form, meaning, proxy = _KEYS[client.product.title]
     if not form.fullmatch(key):
@@ -62,7 +62,7 @@ def _result(before: dict[str, Any], after: dict[str, Any], changed: bool) -> dic
     return Declared(result, wording.whole(result, "the subscription key", action="set")) if changed else result
 
 
-def _with_warning(module: Options, result: dict[str, Any]) -> dict[str, Any]:
+def _with_warning(module: RunningModule, result: dict[str, Any]) -> dict[str, Any]:
     found = result["subscription"]
     if found.get("status") != "active":
         module.warn(

@@ -17,9 +17,9 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from ..core.errors import ProxmoxError, Timeout
-from ..node import cfs
-from ..node.files import write
-from ..node.machine import Machine, Unreadable
+from ..machine import cfs
+from ..machine.files import write
+from ..machine.machine import Machine, Unreadable
 
 PATH = "/etc/pve/ceph.conf"
 # leads to it on nodes with a daemon of Ceph

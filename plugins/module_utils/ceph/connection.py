@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING, Any
 
 from ..core import errors
 from ..core.errors import NotInstalled, ProxmoxError
-from ..node.machine import require_root
+from ..machine.machine import require_root
 from . import conf
 
 if TYPE_CHECKING:

@@ -15,7 +15,7 @@ from ..api.client import Client, local_session
 from ..core.effects import Change, Declared
 from ..core.errors import InputError, NotInstalled
 from ..core.wait import Deadline
-from ..node.machine import Machine, require_root
+from ..machine.machine import Machine, require_root
 from . import conf, connection
 from .node import FIRST_MONITOR, IDENT, NO_MONITOR, CephNode, Daemon
 

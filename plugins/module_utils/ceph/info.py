@@ -11,11 +11,11 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
+from ..apt import ceph_releases as releases
+from ..apt.apt_sources import Sources
 from ..core.errors import Timeout
 from ..core.wait import Deadline
-from ..node import ceph_releases as releases
-from ..node.apt_sources import Sources
-from ..node.machine import Machine, NotMounted, require_root
+from ..machine.machine import Machine, NotMounted, require_root
 from . import conf, connection, overrides, storage_keys
 from .connection import Ceph, CephError
 from .daemon_states import RUNNING, addresses_of, managers, metadata_servers

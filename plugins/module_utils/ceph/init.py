@@ -22,11 +22,11 @@ from typing import TYPE_CHECKING, Any
 from ..api.client import Client, local_session
 from ..core.effects import Change, Declared
 from ..core.errors import InputError, NotInstalled, ProxmoxError
-from ..node.machine import Machine, require_root
+from ..machine.machine import Machine, require_root
 from . import conf, connection
 
 if TYPE_CHECKING:
-    from ..core.options import Options
+    from ..definitions.running_module import RunningModule
 
 ADMIN_KEYRING = "/etc/pve/priv/ceph.client.admin.keyring"
 FOLDER = "/etc/pve/ceph"
@@ -190,7 +190,7 @@ def local() -> Client:
     return Client(local_session(), local=True)
 
 
-def converge(module: Options, connect: Callable[[], Client] = local) -> dict[str, Any]:
+def converge(module: RunningModule, connect: Callable[[], Client] = local) -> dict[str, Any]:
     """The module C(ceph_init)."""
     require_root()
     params, machine = module.params, Machine()

@@ -14,12 +14,12 @@ from ..core import wording
 from ..core.effects import Declared
 from ..core.errors import InputError
 from ..lease.lock import held
-from ..node.machine import Machine
+from ..machine.machine import Machine
 from .connection import Ceph
 from .health import CephWait
 
 if TYPE_CHECKING:
-    from ..core.options import Options
+    from ..definitions.running_module import RunningModule
 
 ITEM = {
     "name": {"type": "str", "required": True},
@@ -90,7 +90,7 @@ def apply(ceph: Ceph, changes: ModuleChanges, timeout: float) -> ManagerModules:
     return read(ceph)
 
 
-def converge(module: Options, ceph: Ceph | None) -> dict[str, Any]:
+def converge(module: RunningModule, ceph: Ceph | None) -> dict[str, Any]:
     """The module C(ceph_mgr_module)."""
     params, config = module.params, module.params["config"] or []
     if ceph is None:

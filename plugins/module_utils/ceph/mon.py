@@ -21,8 +21,8 @@ from typing import Any
 
 from ..core.errors import CliError, ProxmoxError, Timeout
 from ..core.wait import Deadline
-from ..node import commands
-from ..node.files import write
+from ..machine import commands
+from ..machine.files import write
 from . import conf
 from .connection import CephError
 from .daemon_states import RUNNING, addresses_of

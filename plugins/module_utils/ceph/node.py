@@ -22,9 +22,9 @@ from ..core.errors import ConnectionLost, InputError, ProxmoxError, TaskError
 from ..core.reader import require_reader
 from ..core.wait import Deadline
 from ..lease.lock import held
-from ..node import commands
-from ..node.files import write
-from ..node.machine import Machine
+from ..machine import commands
+from ..machine.files import write
+from ..machine.machine import Machine
 from ..view.cluster import ClusterView
 from . import conf
 from .connection import Ceph, CephError

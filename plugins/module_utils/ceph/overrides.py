@@ -11,7 +11,7 @@ from contextlib import suppress
 from typing import Any
 
 from ..core.findings import Invalid
-from ..node.machine import Machine
+from ..machine.machine import Machine
 from . import conf
 from .setting_values import describe, normal
 

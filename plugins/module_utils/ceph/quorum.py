@@ -24,9 +24,9 @@ from dataclasses import dataclass
 from ..core.errors import CliError, ProxmoxError, Timeout
 from ..core.findings import listed
 from ..core.wait import Deadline
-from ..node import commands
-from ..node.files import write
-from ..node.machine import MARKS, Machine
+from ..machine import commands
+from ..machine.files import write
+from ..machine.machine import MARKS, Machine
 from . import conf
 from .daemon_states import RUNNING, addresses_of
 from .mon import PRINT

@@ -16,25 +16,25 @@ import time
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
+from ..apt.packages import ensure
 from ..core import wording
 from ..core.effects import INTERRUPTS, Declared, effects_of
 from ..core.errors import InputError, ProxmoxError
 from ..core.parsers import read_bytes
 from ..core.wait import Deadline
+from ..host import keepalived
 from ..lease.lock import held
-from ..node import keepalived
-from ..node.certificates import fingerprint, presented_fingerprint, served_file
-from ..node.commands import Command
-from ..node.configuration import DAEMON_RELOAD, Configuration, Refresh, Setting, Symlink
-from ..node.files import write
-from ..node.machine import Machine, require_root
-from ..node.packages import ensure
-from ..node.pem import read_pair
+from ..machine.certificates import fingerprint, presented_fingerprint, served_file
+from ..machine.commands import Command
+from ..machine.configuration import DAEMON_RELOAD, Configuration, Refresh, Setting, Symlink
+from ..machine.files import write
+from ..machine.machine import Machine, require_root
+from ..machine.pem import read_pair
 from . import conf
 from .node import CHOWN, IDENT
 
 if TYPE_CHECKING:
-    from ..core.options import Options
+    from ..definitions.running_module import RunningModule
 
 ARGUMENTS: dict[str, Any] = {
     "name": {"type": "str"},
@@ -90,7 +90,7 @@ def _declared(result: dict[str, Any], configured: Declared, action: str, *, inte
     return Declared(result, *wording.files(result, effects, removed=removed))
 
 
-def converge(module: Options) -> dict[str, Any]:
+def converge(module: RunningModule) -> dict[str, Any]:
     require_root()
     machine = Machine()
 

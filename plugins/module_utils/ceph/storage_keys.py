@@ -13,9 +13,9 @@ import errno
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ..node.files import write
-from ..node.machine import Machine
-from ..node.storage_file import STORAGES, read_sections
+from ..machine.files import write
+from ..machine.machine import Machine
+from ..machine.storage_file import STORAGES, read_sections
 from . import conf
 from .connection import Ceph, CephError
 

@@ -19,7 +19,7 @@ from ..core import wording
 from ..core.effects import Declared
 from ..core.errors import TaskError
 from ..core.reader import require_reader
-from ..node.pem import KeyPair, blocks, gaps, read_pair
+from ..machine.pem import KeyPair, blocks, gaps, read_pair
 from .node_certificate import DAY, CertificateChange, Endpoint, NodeCertificate, predicted_fields
 
 ARGUMENTS: dict[str, Any] = {

@@ -25,14 +25,14 @@ from typing import Any
 from ..api.client import Client
 from ..api.connection import Api
 from ..api.session import PMXCFS, local_address
-from ..core import unknown
-from ..core.changes import read_present
 from ..core.errors import ApiError, ConnectionLost, InputError, ProxmoxError
 from ..core.wait import Deadline
-from ..node.certificates import fingerprint, presented_fingerprint
-from ..node.pem import KeyPair, blocks
-from ..resources.acme import ACCOUNTS, LETS_ENCRYPT, Configured, configured
-from ..resources.datacenter import NodeOptions
+from ..datacenter.datacenter import NodeOptions
+from ..definitions import unknown
+from ..definitions.changes import read_present
+from ..machine.certificates import fingerprint, presented_fingerprint
+from ..machine.pem import KeyPair, blocks
+from .acme import ACCOUNTS, LETS_ENCRYPT, Configured, configured
 
 CUSTOM = "pveproxy-ssl.pem"
 CLUSTER_SIGNED = "pve-ssl.pem"

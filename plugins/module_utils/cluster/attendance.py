@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ..core.errors import ProxmoxError
 from ..core.findings import listed
-from ..node.machine import Machine
+from ..machine.machine import Machine
 from .membership import Membership, await_quorum, read_membership
 
 # corosync forms a new membership after the removal of a node

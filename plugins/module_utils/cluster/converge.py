@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING, Any
 from ..core import errors, identifiers
 from ..core.effects import Change, Declared
 from ..core.wait import Deadline
-from ..node.machine import Machine, require_root
+from ..machine.machine import Machine, require_root
 from .join import Enrollment
 from .membership import Membership, read_membership
 from .peer import Connections, find_peer
 from .plan import Action, ClusterSettings, Link
 
 if TYPE_CHECKING:
-    from ..core.options import Options
+    from ..definitions.running_module import RunningModule
 
 ARGUMENTS: dict[str, Any] = {
     "name": {"type": "str", "required": True},
@@ -57,7 +57,7 @@ ARGUMENTS: dict[str, Any] = {
 }
 
 
-def converge(module: Options) -> dict[str, Any]:
+def converge(module: RunningModule) -> dict[str, Any]:
     require_root()
     params, machine, api = module.params, Machine(), Connections()
     wanted = _wanted(params)

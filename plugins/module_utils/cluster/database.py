@@ -11,8 +11,8 @@ import gzip
 import sqlite3
 import time
 
-from ..node.files import write
-from ..node.machine import Machine
+from ..machine.files import write
+from ..machine.machine import Machine
 from .membership import DATABASE
 
 # PVE/Cluster.pm cfs_backup_database: where administrators expect it

@@ -22,10 +22,10 @@ from ..api.session import local_address
 from ..core.errors import ApiError, AuthError, CliError, ConnectionLost, InputError, ProxmoxError, Timeout
 from ..core.reader import require_reader
 from ..core.wait import Deadline
-from ..node import commands
-from ..node.certificates import TrustError, presented_fingerprint
-from ..node.files import try_lock, write
-from ..node.machine import Machine
+from ..machine import commands
+from ..machine.certificates import TrustError, presented_fingerprint
+from ..machine.files import try_lock, write
+from ..machine.machine import Machine
 from .database import retire_database
 from .membership import AUTHKEY, LOCAL_CONF, MAYBE_CUT_OFF, Membership, clear_mark, read_membership, set_mark
 from .peer import Connections, Peer

@@ -16,10 +16,10 @@ from ..core.errors import CliError, ProxmoxError, Refused, Timeout
 from ..core.findings import Finding, listed
 from ..core.reader import require_reader, undoing
 from ..core.wait import Deadline
-from ..node import cfs
-from ..node.commands import Command
-from ..node.files import write
-from ..node.machine import Machine
+from ..machine import cfs
+from ..machine.commands import Command
+from ..machine.files import write
+from ..machine.machine import Machine
 from .conf_edit import Edit
 from .corosync import Conf, parse_conf
 from .link_plan import Links, has_addresses, links_of, versions

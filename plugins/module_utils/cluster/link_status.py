@@ -10,10 +10,10 @@ import json
 from concurrent.futures import ThreadPoolExecutor
 
 from ..core.errors import CliError, ProxmoxError
-from ..node.commands import CFGTOOL, IP_ADDRESS, Command
-from ..node.machine import Machine
+from ..machine.commands import CFGTOOL, IP_ADDRESS, Command
+from ..machine.machine import Machine
+from ..machine.member_commands import run_on_member
 from .corosync import Conf, parse_links
-from .member_commands import run_on_member
 from .membership import Membership
 from .running import parse_cmap
 

@@ -15,7 +15,7 @@ from ..core.errors import InputError, ProxmoxError, Refused
 from ..core.findings import Finding
 from ..core.wait import Deadline
 from ..lease.lock import held
-from ..node.machine import Machine, require_root
+from ..machine.machine import Machine, require_root
 from . import link_plan
 from .converge import ARGUMENTS as CLUSTER_ARGUMENTS
 from .corosync import parse_conf
@@ -24,7 +24,7 @@ from .membership import CLUSTER_CONF, read_membership
 from .plan import Link
 
 if TYPE_CHECKING:
-    from ..core.options import Options
+    from ..definitions.running_module import RunningModule
 
 ARGUMENTS: dict[str, Any] = {
     "nodes": {
@@ -38,7 +38,7 @@ ARGUMENTS: dict[str, Any] = {
 }
 
 
-def converge(module: Options) -> dict[str, Any]:
+def converge(module: RunningModule) -> dict[str, Any]:
     require_root()
     machine, nodes = Machine(), _nodes(module.params["nodes"], module.params["variable"])
     if module.params["timeout"] < 1:
@@ -52,7 +52,7 @@ def converge(module: Options) -> dict[str, Any]:
 
 
 def _run(
-    module: Options, machine: Machine, nodes: Mapping[str, Mapping[int, Link]], *, predict: bool
+    module: RunningModule, machine: Machine, nodes: Mapping[str, Mapping[int, Link]], *, predict: bool
 ) -> dict[str, Any]:
     conf, variable = read_membership(machine).known_conf, module.params["variable"]
     if conf is None:

@@ -25,9 +25,9 @@ from typing import Any
 from ..core.errors import Timeout
 from ..core.formats import Format, NewerFormat
 from ..core.wait import Deadline
-from ..node import commands
-from ..node.files import write
-from ..node.machine import Machine, Unreadable
+from ..machine import commands
+from ..machine.files import write
+from ..machine.machine import Machine, Unreadable
 from .corosync import Conf, parse_conf, parse_links, parse_quorum
 
 AUTHKEY = "/etc/corosync/authkey"

@@ -15,9 +15,9 @@ from typing import Any
 from ..api import session
 from ..api.client import Client, local_session
 from ..core.errors import AuthError, InputError
-from ..node import commands
-from ..node.certificates import TrustError
-from ..node.machine import Machine
+from ..machine import commands
+from ..machine.certificates import TrustError
+from ..machine.machine import Machine
 from . import corosync
 from .membership import AUTHKEY, CLUSTER_CONF, parse_json, parse_members, read_membership
 

@@ -17,8 +17,8 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import NoReturn
 
 from ..core.errors import InputError
-from ..core.lost_node import advice
-from ..node import machine
+from ..lease.lost_node import advice
+from ..machine import machine
 from . import corosync
 from .membership import AUTHKEY, LOCAL_CONF, Membership
 from .peer import Peer

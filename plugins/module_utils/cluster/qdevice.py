@@ -13,14 +13,14 @@ from typing import TYPE_CHECKING, Any
 from ..core.errors import CliError, InputError, ProxmoxError
 from ..core.reader import require_reader
 from ..core.wait import Deadline
-from ..node.commands import QUORUMTOOL, Command, flag
-from ..node.machine import Machine, require_root
+from ..machine.commands import QUORUMTOOL, Command, flag
+from ..machine.machine import Machine, require_root
+from ..machine.member_commands import run_on_member
 from .corosync import parse_qdevice_states, same_address
-from .member_commands import run_on_member
 from .membership import Membership, await_quorum, corosync_status
 
 if TYPE_CHECKING:
-    from ..core.options import Options
+    from ..definitions.running_module import RunningModule
 
 ARGUMENTS: dict[str, Any] = {
     "address": {"type": "str"},
@@ -35,7 +35,7 @@ REMOVE = Command(("pvecm", "qdevice", "remove"), ok=(0, 5))
 START = Command(("sh", "-c", "systemctl reset-failed corosync-qdevice; systemctl enable --now corosync-qdevice"))
 
 
-def converge(module: Options) -> dict[str, Any]:
+def converge(module: RunningModule) -> dict[str, Any]:
     require_root()
     machine, params = Machine(), module.params
     local = await_quorum(machine, 30)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from ..node.machine import Machine
+from ..machine.machine import Machine
 
 OWN_KEY = "/root/.ssh/id_rsa.pub"
 # Every node adds its key. Proxmox VE removes none, so those of earlier installations stay (PVE/Cluster/Setup.pm).

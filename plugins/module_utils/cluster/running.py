@@ -12,8 +12,8 @@ import ipaddress
 import re
 import socket
 
-from ..node.commands import Command
-from ..node.machine import Machine
+from ..machine.commands import Command
+from ..machine.machine import Machine
 
 # 1: corosync is not running
 CMAP = Command(("corosync-cmapctl",), rest="arguments", ok=(0, 1))

@@ -12,8 +12,8 @@ from __future__ import annotations
 
 import os
 
-from ..node.files import write
-from ..node.machine import Machine
+from ..machine.files import write
+from ..machine.machine import Machine
 
 KEYS = "/root/.ssh/authorized_keys"
 SPARE = "/root/.ssh/authorized_keys2"

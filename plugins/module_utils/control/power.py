@@ -11,7 +11,7 @@ from ..core.errors import ApiError, ProxmoxError, TaskError
 from ..core.findings import Finding
 from ..core.reader import require_reader
 from ..core.wait import Deadline, despite_lost_answers
-from ..guests.guest import BACKUP_LOCK, Guest
+from ..guest_config.guest import BACKUP_LOCK, Guest
 from ..lease.losses import advise_finishing
 from ..view.cluster import ClusterView
 from ..view.ha import UNSETTLED

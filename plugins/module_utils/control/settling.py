@@ -16,7 +16,7 @@ from collections.abc import Callable
 from ..api.connection import Api
 from ..core.errors import ApiError, ProxmoxError, Timeout
 from ..core.wait import Deadline
-from ..guests.guest import Guest
+from ..guest_config.guest import Guest
 from ..view.cluster import ClusterView
 from ..view.guests import GuestStatus
 from ..view.ha import QUEUED, UNSETTLED

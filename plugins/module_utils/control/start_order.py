@@ -20,8 +20,8 @@ from ..core import workers
 from ..core.errors import ApiError, ProxmoxError, TaskError
 from ..core.reader import require_reader
 from ..core.wait import idle
-from ..guests.guest import Guest
-from ..guests.startup import Startup
+from ..guest_config.guest import Guest
+from ..guest_config.startup import Startup
 from ..view.cluster import ClusterView
 from . import power
 

@@ -12,7 +12,7 @@ from collections.abc import Iterable
 from ..api.connection import Api
 from ..core.errors import TaskError
 from ..core.wait import Deadline
-from ..guests.guest import BACKUP_LOCK, Guest
+from ..guest_config.guest import BACKUP_LOCK, Guest
 from ..view.cluster import ClusterView
 from ..view.tasks import Task
 

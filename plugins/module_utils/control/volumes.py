@@ -11,7 +11,7 @@ from collections.abc import Collection
 from ..api.connection import Api
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
-from ..guests.devices import find_storage
+from ..guest_config.devices import find_storage
 from ..lease.losses import advise_finishing
 from ..view.cluster import ClusterView
 

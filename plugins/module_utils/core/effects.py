@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from .url_secrets import mask_text, mask_values
+from .secrecy.url_secrets import mask_text, mask_values
 
 DESTROYS = "destroys"
 INTERRUPTS = "interrupts"

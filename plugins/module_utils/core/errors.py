@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 from . import task_warnings
 from .effects import Change
 from .findings import Finding
-from .url_secrets import mask_values, stars
+from .secrecy.url_secrets import mask_values, stars
 from .wording import with_done
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Any
 
-from .url_secrets import mask_refused, mask_text, mask_values, stars
+from .secrecy.url_secrets import mask_refused, mask_text, mask_values, stars
 
 _LONGEST = 80
 # What other products call the same thing
@@ -30,7 +30,7 @@ class Finding:
     absent   what is named and does not exist, after its module, such as C(storage local-lvm)
     awaits   the changes that may solve it otherwise (C(awaited.py)). Without these or C(absent), a plan takes it as certain.
     general  the problem without what is particular to this item, for one warning about many items (C(grouping))
-    design   the ID of a design warning, by which users accept it (C(validation/design.py))
+    design   the ID of a design warning, by which users accept it (C(inventory/design.py))
     """
 
     path: str

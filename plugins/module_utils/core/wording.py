@@ -12,7 +12,7 @@ from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from typing import Any
 
 from .effects import Change, Declared, Values, ordered
-from .url_secrets import mask_values
+from .secrecy.url_secrets import mask_values
 
 Result = Mapping[str, Any]
 RUNNING_SYSTEM = "settings to the running system"

@@ -14,18 +14,18 @@ from ..cluster.corosync import parse_qdevice_states
 from ..cluster.membership import MAYBE_CUT_OFF, corosync_status, read_membership
 from ..core.errors import Timeout
 from ..core.findings import Finding, listed
-from ..core.options import Options
 from ..core.wait import Deadline
+from ..definitions.running_module import RunningModule
 from ..lease.losses import describe_risk
 from ..lease.record import Disruption
-from ..node.commands import QUORUMTOOL
-from ..node.machine import Machine
+from ..machine.commands import QUORUMTOOL
+from ..machine.machine import Machine
 from ..view.cluster import ClusterView
 from ..view.ha import HaService
 from .links import links
 
 
-def patiently(module: Options, wait: Callable[[Deadline], None]) -> None:
+def patiently(module: RunningModule, wait: Callable[[Deadline], None]) -> None:
     """In check mode, there is no wait, and no error about what may be over when the run gets there."""
     try:
         wait(Deadline(0 if module.check_mode else module.params["patience"]))

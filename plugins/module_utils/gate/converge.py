@@ -15,21 +15,22 @@ from typing import Any
 from ..api.client import Client, local_session
 from ..api.connection import Api
 from ..api.session import HttpSession, Pvesh
+from ..apt import ceph_record
 from ..ceph.connection import Ceph
 from ..ceph.sparing import Daemons
 from ..cluster.membership import await_quorum, read_membership
 from ..core import wording
-from ..core.changes import judge
 from ..core.errors import InputError, Timeout
 from ..core.findings import Finding, listed
-from ..core.options import Options
 from ..core.reader import require_reader
 from ..core.wait import Deadline
+from ..definitions.changes import judge
+from ..definitions.running_module import RunningModule
+from ..interfaces import networking
 from ..lease import lock
 from ..lease.identity import Run
 from ..lease.record import Disruption, Record, State
-from ..node import ceph_record, networking
-from ..node.machine import Machine, require_root
+from ..machine.machine import Machine, require_root
 from ..view.cluster import ClusterView
 from . import checks, steps
 from .arming import Arming
@@ -79,7 +80,9 @@ def connect_locally() -> Client:
 
 
 class Gate:
-    def __init__(self, module: Options, machine: Machine, connect: Callable[[], Client], ceph: Ceph | None) -> None:
+    def __init__(
+        self, module: RunningModule, machine: Machine, connect: Callable[[], Client], ceph: Ceph | None
+    ) -> None:
         self.module, self.params, self.machine, self.ceph = module, module.params, machine, ceph
         self.node, self.record, self._connect = machine.hostname, Record(machine), connect
 

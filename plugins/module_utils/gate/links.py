@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ..cluster.membership import corosync_status
-from ..node.machine import Machine
+from ..machine.machine import Machine
 
 
 def links(machine: Machine) -> dict[tuple[int, int], bool]:

@@ -12,8 +12,8 @@ from dataclasses import replace
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
 from ..lease.record import Disruption, Record
+from ..machine.commands import Command
 from ..network.transaction import DIRECTORY, Transaction
-from ..node.commands import Command
 from .checks import until_back
 
 SYSTEM_STATE = Command(("systemctl", "is-system-running"), ok=tuple(range(256)))

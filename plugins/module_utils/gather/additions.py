@@ -10,10 +10,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from ..api.connection import Api
-from ..core.changes import Present, Wanted, read_present
 from ..core.findings import listed
-from ..core.resource import Item, Resource
-from ..resources.guests.common import ManagedGuest
+from ..definitions.changes import Present, Wanted, read_present
+from ..definitions.resource import Item, Resource
+from ..guests.common import ManagedGuest
 from . import guest_additions
 from .guest_additions import GuestComparison, Keys
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..api.connection import Api
-from ..certificates.server_certificate import is_generated
 from ..core.errors import ApiError
+from ..pbs.server_certificate import is_generated
 
 _SECTIONS = {
     "/config/changer": "tape changers",

@@ -14,7 +14,7 @@ from ..ceph.osd.disk_safety import DiskSafety
 from ..ceph.osd.disks import Disks
 from ..ceph.osd.gathering import gathered
 from ..ceph.osd_map import OsdMap
-from ..node.machine import Machine
+from ..machine.machine import Machine
 from . import resources
 from .resources import Found
 

@@ -10,7 +10,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ..core.url_secrets import BODY_KEY, is_header_key, is_url_key, mask_values
+from ..core.secrecy.url_secrets import BODY_KEY, is_header_key, is_url_key, mask_values
 
 REASON = "a URL or a header may contain a password or a token"
 _SECRET_IN_NOTES = re.compile(r"(?i)://[^/\s@]*:[^/\s]*@|://\S*[?&][\w.-]*(?:token|key|sig|pass|secret|auth)[\w.-]*=")

@@ -8,17 +8,17 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from ..core.resource import Item, Resource
-from ..guests.content_types import takes
-from ..resources.access.realms import Realm, RealmSyncJob
-from ..resources.guests.container import Container
-from ..resources.guests.images import GuestImage
-from ..resources.guests.vm import VirtualMachine
-from ..resources.ha import affinity, placement
-from ..resources.jobs import BackupJob
-from ..resources.sdn import checks
-from ..resources.sdn.objects import TABLES
-from ..resources.storage import Storage
+from ..access.realms import Realm, RealmSyncJob
+from ..backups.jobs import BackupJob
+from ..definitions.resource import Item, Resource
+from ..guest_config.content_types import takes
+from ..guests.container import Container
+from ..guests.images import GuestImage
+from ..guests.vm import VirtualMachine
+from ..ha import affinity, placement
+from ..sdn import checks
+from ..sdn.objects import TABLES
+from ..storage.resources.storage import Storage
 
 Lists = dict[str, list[Item]]
 

@@ -10,10 +10,10 @@ from collections.abc import Mapping
 
 from ..core.errors import CliError, Timeout
 from ..core.findings import Invalid, listed
-from ..disks.datasets import properties
-from ..disks.datasets.declared import belongs_to_guest, is_within, parent_of, parse
-from ..disks.datasets.tree import Property, Tree, read_properties, read_tree
-from ..node.machine import Machine
+from ..machine.machine import Machine
+from ..storage.datasets import properties
+from ..storage.datasets.declared import belongs_to_guest, is_within, parent_of, parse
+from ..storage.datasets.tree import Property, Tree, read_properties, read_tree
 from . import confidential
 from .resources import Found
 

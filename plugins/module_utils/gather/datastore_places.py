@@ -14,10 +14,11 @@ from ..api.connection import Api
 from ..ceph.osd.disks import Disks
 from ..core.errors import Refused
 from ..core.findings import Invalid
-from ..disks import converge
-from ..disks.file_systems import DATASTORE_SPEC, FileSystem
-from ..disks.mount_points import MOUNTS
-from ..node import fstab, zfs
+from ..hardware import zfs
+from ..machine import fstab
+from ..storage import converge
+from ..storage.file_systems import DATASTORE_SPEC, FileSystem
+from ..storage.mount_points import MOUNTS
 from . import storage
 from .resources import Found
 

@@ -12,16 +12,16 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Literal
 
 from ..api.connection import Api
-from ..core.changes import Present, Wanted, read_present
+from ..catalog.batch import Batch, Part
 from ..core.errors import Refused
-from ..core.plan import Planner
-from ..core.resource import Item, Resource
+from ..definitions.changes import Present, Wanted, read_present
+from ..definitions.plan import Planner
+from ..definitions.resource import Item, Resource
+from ..guests.common import ManagedGuest
+from ..guests.planning.merge import MergeRules
+from ..guests.planning.planner import GuestPlanner
+from ..guests.planning.settle import settle_items
 from ..resources import postponing
-from ..resources.batch import Batch, Part
-from ..resources.guests.common import ManagedGuest
-from ..resources.guests.planning.merge import MergeRules
-from ..resources.guests.planning.planner import GuestPlanner
-from ..resources.guests.planning.settle import settle_items
 from ..view.cluster import ClusterView
 from ..view.ha import find_pinned_guest
 from . import additions, confidential

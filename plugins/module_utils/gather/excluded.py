@@ -7,9 +7,9 @@
 from __future__ import annotations
 
 from ..api.connection import Api
-from ..core.changes import Present, read_present
 from ..core.grouping import some
-from ..core.resource import Resource
+from ..definitions.changes import Present, read_present
+from ..definitions.resource import Resource
 from ..resources.exclusion import GUESTS, Exclusion
 
 

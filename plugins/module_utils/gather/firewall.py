@@ -16,12 +16,12 @@ from typing import Any
 from ..api.connection import Api
 from ..core.errors import ApiError
 from ..core.findings import Invalid
-from ..core.resource import Item, Resource
-from ..resources.firewall import existing, members, reachability, rules
-from ..resources.firewall.guest import GuestFirewall
-from ..resources.firewall.guest_lists import read_alias
-from ..resources.firewall.lockout import FirewallResource, rules_of
-from ..resources.firewall.objects import NAMELESS, SecurityGroup
+from ..definitions.resource import Item, Resource
+from ..firewall import existing, members, reachability, rules
+from ..firewall.guest import GuestFirewall
+from ..firewall.guest_lists import read_alias
+from ..firewall.lockout import FirewallResource, rules_of
+from ..firewall.objects import NAMELESS, SecurityGroup
 
 Row = Mapping[str, Any]
 PARTS = (FirewallResource, GuestFirewall)

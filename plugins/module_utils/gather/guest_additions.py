@@ -12,17 +12,17 @@ from copy import deepcopy
 from dataclasses import dataclass
 
 from ..api.connection import Api
-from ..core.changes import Present, Wanted
 from ..core.findings import Invalid
-from ..core.resource import Item
-from ..guests.options import parse_options
-from ..resources.guests.common import ManagedGuest
-from ..resources.guests.options.definition import is_copy
-from ..resources.guests.options.notes import mark_unfinished
-from ..resources.guests.options.tags import select_own_tags
-from ..resources.guests.planning.merge import MergeRules, merge_item
-from ..resources.guests.records import Records
-from ..resources.guests.slots import given, is_rounded, number_of_bytes
+from ..definitions.changes import Present, Wanted
+from ..definitions.resource import Item
+from ..guest_config.options import parse_options
+from ..guests.common import ManagedGuest
+from ..guests.options.definition import is_copy
+from ..guests.options.notes import mark_unfinished
+from ..guests.options.tags import select_own_tags
+from ..guests.planning.merge import MergeRules, merge_item
+from ..guests.slots import given, is_rounded, number_of_bytes
+from ..resources.records import Records
 from ..view.cluster import ClusterView
 
 Keys = tuple[str, ...]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Resources, groups and rules of HA as the one description that the role pve_ha takes: resources/ha/placement.py, backwards."""
+"""Resources, groups and rules of HA as the one description that the role pve_ha takes: ha/placement.py, backwards."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..resources.ha.placement import ON_NODES
+from ..ha.placement import ON_NODES
 from ..view.ha import find_pinned_guest
 
 _AFFINITY = {"positive": "together", "negative": "apart"}

@@ -14,19 +14,19 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..apt import apt_sources
 from ..cluster.membership import Membership
 from ..cluster.running import resolve
-from ..core import url_secrets
 from ..core.errors import ProxmoxError
-from ..core.option import as_arguments, read_options
+from ..core.secrecy import url_secrets
+from ..definitions.option import as_arguments, read_options
+from ..host.host_setting import HostSetting
+from ..host.options import HostOptions, map_variables
+from ..host.settings import SETTINGS, find_packages
+from ..machine.configuration import Configuration, Context
+from ..machine.machine import Machine
 from ..network.nics import devices
 from ..network.node import PENDING, NodeNetwork
-from ..node import apt_sources
-from ..node.configuration import Configuration, Context
-from ..node.host_setting import HostSetting
-from ..node.machine import Machine
-from ..node.options import HostOptions, map_variables
-from ..node.settings import SETTINGS, find_packages
 from . import confidential
 from .interfaces import adoptable
 from .resources import Found

@@ -10,11 +10,11 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
+from ..interfaces.file import Interface, kind_of, parse
+from ..interfaces.terms import TYPES
 from ..network.interfaces.address_checks import warn_of_empty_prefix
 from ..network.interfaces.checks import check_interfaces
 from ..network.interfaces.plan import InterfacesPlan, gather_interfaces, plan_interfaces
-from ..node.interfaces.file import Interface, kind_of, parse
-from ..node.interfaces.terms import TYPES
 
 # such as wpa-psk
 _SECRET = re.compile(r"(?is)(\S*(?:psk|passw|passphrase|secret|key)[\w-]*)[\s=].*")

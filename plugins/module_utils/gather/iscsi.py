@@ -6,9 +6,9 @@
 
 from __future__ import annotations
 
-from ..disks.iscsi import runner, service
-from ..disks.iscsi.declared import CREDENTIALS, PAIRS
-from ..node.machine import Machine
+from ..machine.machine import Machine
+from ..storage.iscsi import runner, service
+from ..storage.iscsi.declared import CREDENTIALS, PAIRS
 from .resources import Found
 
 VARIABLE = "pve_storage_iscsi_logins"

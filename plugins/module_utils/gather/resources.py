@@ -10,12 +10,12 @@ from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..core.changes import Present, read_present
-from ..core.kinds import option_name
-from ..core.resource import Item, Resource
-from ..resources.all import RESOURCES
+from ..catalog.all import RESOURCES
+from ..definitions.changes import Present, read_present
+from ..definitions.kinds import option_name
+from ..definitions.resource import Item, Resource
+from ..ha.objects import HaGroup, HaResource, HaRule
 from ..resources.cluster import Node
-from ..resources.ha.objects import HaGroup, HaResource, HaRule
 from . import confidential, conflicts, firewall, ha
 from .excluded import read_included
 from .screening import Screen, unsupported

@@ -14,14 +14,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cached_property
 
+from ..access.users import Role
 from ..api.connection import Api
-from ..core.changes import Present, Wanted, read_present
 from ..core.errors import Refused
 from ..core.findings import Finding, Invalid, listed
-from ..core.kinds import option_name
-from ..core.plan import Planner
-from ..core.resource import Item, Resource
-from ..resources.access.users import Role
+from ..definitions.changes import Present, Wanted, read_present
+from ..definitions.kinds import option_name
+from ..definitions.plan import Planner
+from ..definitions.resource import Item, Resource
 from ..resources.cluster import Node
 
 _UNSUPPORTED = "not supported by this collection"

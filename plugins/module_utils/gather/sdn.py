@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 
-from ..node.machine import Machine
+from ..machine.machine import Machine
 from .resources import Found
 
 _FRR = ("frr", "frr-pythontools")

@@ -14,9 +14,9 @@ from typing import Any
 
 from ..alerts import mail, options, syslog, watch_setup
 from ..alerts.watch_settings import read_settings
-from ..node import base
-from ..node.apt_proxy import proxy_in_force
-from ..node.machine import SERVICES, Machine
+from ..apt import base
+from ..apt.apt_proxy import proxy_in_force
+from ..machine.machine import SERVICES, Machine
 from ..security import profile, ssh
 from .resources import Found
 

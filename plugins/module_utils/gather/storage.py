@@ -18,16 +18,15 @@ from ..api.connection import Api
 from ..ceph.osd.disks import GROUP, Disk, Disks
 from ..core.errors import ApiError, Refused
 from ..core.findings import Invalid, listed
-from ..disks import converge as local_storage
-from ..disks import shared_lvm
-from ..disks.file_systems import CLASSES, STRIPED, TOOLS, FileSystem
-from ..disks.mount_points import NODE_MOUNTS
-from ..disks.zpool import SECTIONS
-from ..node import zfs
-from ..node.hardware import san, sysfs
-from ..node.hardware.devices import Devices
-from ..node.hardware.disks import is_on_san
-from ..node.machine import Machine
+from ..hardware import san, sysfs, zfs
+from ..hardware.devices import Devices
+from ..hardware.disks import is_on_san
+from ..machine.machine import Machine
+from ..storage import converge as local_storage
+from ..storage import shared_lvm
+from ..storage.file_systems import CLASSES, STRIPED, TOOLS, FileSystem
+from ..storage.mount_points import NODE_MOUNTS
+from ..storage.zpool import SECTIONS
 from ..view.cluster import ClusterView
 from .resources import Found
 

@@ -14,8 +14,8 @@ from typing import Any
 from ..api.client import Client
 from ..core.errors import ApiError
 from ..core.timed_calls import TimedCalls
-from ..node import hangs
-from ..node.machine import Machine
+from ..machine import hangs
+from ..machine.machine import Machine
 from . import server_jobs
 from .check import DAY
 from .sources import declared

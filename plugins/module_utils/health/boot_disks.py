@@ -10,9 +10,8 @@ import re
 from collections.abc import Callable
 
 from ..api import disk_health
-from ..node import zfs
-from ..node.hardware import firmware
-from ..node.machine import Machine
+from ..hardware import firmware, zfs
+from ..machine.machine import Machine
 from . import server_pools
 from .check import Data
 from .rows.disks import BootPool

@@ -11,7 +11,7 @@ from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from ..node.answer import CephInfo
+    from ..machine.answer import CephInfo
 
 
 def own(ceph: CephInfo, flags: Mapping[str, bool], maintenance: Collection[str]) -> list[str]:

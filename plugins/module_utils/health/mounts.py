@@ -11,9 +11,9 @@ import re
 from collections.abc import Mapping
 
 from ..core.timed_calls import TimedCalls
-from ..guests.storages import Storage
-from ..node import fstab, hangs
-from ..node.machine import Machine
+from ..guest_config.storages import Storage
+from ..machine import fstab, hangs
+from ..machine.machine import Machine
 from .check import Data
 
 _UNITS = "/etc/systemd/system"

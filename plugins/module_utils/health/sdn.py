@@ -12,9 +12,9 @@ from collections.abc import Callable, Mapping
 from ..api import status
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
-from ..node.machine import Machine
-from ..sdn import runtime
-from ..sdn.readings import BgpSession, Reading
+from ..machine.machine import Machine
+from ..network.sdn import runtime
+from ..network.sdn.readings import BgpSession, Reading
 from .check import Consumer, Policy, typed
 from .problem import Problem
 from .rows.machine import Zone

@@ -12,7 +12,7 @@ from dataclasses import asdict
 from typing import Any
 
 from ..api.client import Client
-from ..node.machine import Machine
+from ..machine.machine import Machine
 from . import server_scheduler, server_task_logs
 from .rows.servers import LATE_SECONDS, SHORTEST_SILENCE, Job
 

@@ -17,13 +17,14 @@ from typing import TYPE_CHECKING, Any, cast
 
 from ..api import disk_health
 from ..core.errors import ProxmoxError
-from ..node import hangs, zfs
-from ..node.commands import Command
-from ..node.machine import Machine
+from ..hardware import zfs
+from ..machine import hangs
+from ..machine.commands import Command
+from ..machine.machine import Machine
 from .check import Data
 
 if TYPE_CHECKING:
-    from ..node.answer import ZfsPoolInfo
+    from ..machine.answer import ZfsPoolInfo
 
 STATUS = Command(("zpool", "status", "-p", "-P"), ("pool",))
 _FIELD = re.compile(r"^ *([a-z]+):", re.MULTILINE)

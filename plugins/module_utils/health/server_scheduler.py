@@ -13,9 +13,9 @@ from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 
 from ..api.client import Client
-from ..core.calendar import Event, is_event
 from ..core.errors import ApiError
-from ..node.machine import Machine
+from ..definitions.calendar import Event, is_event
+from ..machine.machine import Machine
 
 # The scheduler runs once a minute
 _CATCH_UP_SECONDS = 180

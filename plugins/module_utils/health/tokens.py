@@ -12,8 +12,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from ..node.machine import Machine
-from ..node.storage_file import read_sections
+from ..machine.machine import Machine
+from ..machine.storage_file import read_sections
 from .rows.access import TokenExpiry
 
 

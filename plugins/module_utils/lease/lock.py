@@ -22,7 +22,7 @@ from collections.abc import Callable, Iterator
 from ..core.errors import ProxmoxError
 from ..core.reader import require_reader
 from ..core.wait import Deadline
-from ..node.machine import Machine
+from ..machine.machine import Machine
 from .identity import Run
 from .record import Holder, Record, State, moment
 

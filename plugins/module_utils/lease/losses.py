@@ -16,12 +16,12 @@ from typing import TYPE_CHECKING
 
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding
-from ..core.lost_node import advice
-from ..node.machine import Machine
-from ..node.stored import Stored
+from ..machine.machine import Machine
+from ..machine.stored import Stored
+from .lost_node import advice
 
 if TYPE_CHECKING:
-    from ..node.answer import ReplicationInfo
+    from ..machine.answer import ReplicationInfo
 
 PATH = "/etc/pve/priv/baremetal-proxmox-losses.json"
 

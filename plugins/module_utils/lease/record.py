@@ -13,8 +13,8 @@ import contextlib
 import time
 from dataclasses import dataclass, field
 
-from ..node.machine import Machine
-from ..node.stored import Stored
+from ..machine.machine import Machine
+from ..machine.stored import Stored
 
 PATH = "/etc/pve/priv/baremetal-proxmox.json"
 

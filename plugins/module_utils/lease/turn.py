@@ -20,7 +20,7 @@ from urllib.parse import parse_qsl, urlencode
 from ..core.errors import ProxmoxError, Timeout
 from ..core.reader import require_reader
 from ..core.wait import Deadline
-from ..node.machine import Machine
+from ..machine.machine import Machine
 from . import lock, turn_record
 from .identity import Run
 from .record import Holder, Record, moment

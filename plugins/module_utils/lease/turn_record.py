@@ -15,9 +15,9 @@ from dataclasses import dataclass, replace
 
 from ..core.errors import ProxmoxError
 from ..core.formats import NewerFormat
-from ..node import cfs
-from ..node.machine import Machine
-from ..node.stored import Stored
+from ..machine import cfs
+from ..machine.machine import Machine
+from ..machine.stored import Stored
 from .lock import working
 from .record import Holder
 

@@ -16,12 +16,12 @@ from ..core import wording
 from ..core.effects import INTERRUPTS, Change, Declared, Part
 from ..core.errors import InputError
 from ..core.findings import Finding
-from ..core.option import as_arguments, read_options
 from ..core.reader import require_reader
-from ..node.interfaces import stack, vlans
-from ..node.interfaces.file import parse
-from ..node.machine import Machine, require_root
-from ..node.ssh_session import find_session
+from ..definitions.option import as_arguments, read_options
+from ..interfaces import stack, vlans
+from ..interfaces.file import parse
+from ..machine.machine import Machine, require_root
+from ..machine.ssh_session import find_session
 from . import cutoff, guest_ports, plain_debian
 from .description import Description
 from .in_use import InUse
@@ -33,13 +33,13 @@ from .node import INTERFACES, NodeNetwork
 from .options import NetworkOptions
 
 if TYPE_CHECKING:
-    from ..core.options import Options
+    from ..definitions.running_module import RunningModule
     from .transaction import Transaction
 
 LOCK = "/run/baremetal-proxmox-network.lock"
 
 
-def converge(module: Options) -> dict[str, Any]:
+def converge(module: RunningModule) -> dict[str, Any]:
     """The module C(node_network)."""
     require_root()
     node, options = NodeNetwork(Machine()), read_options(NetworkOptions, module.params)

@@ -15,7 +15,7 @@ from typing import NamedTuple, TypedDict
 from ..cluster import running
 from ..core.errors import Timeout
 from ..core.wait import Deadline
-from ..node.machine import Machine
+from ..machine.machine import Machine
 from .in_use import InUse, Peer
 from .ping import Pinger, Target
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ..core.findings import listed
-from ..node.interfaces import terms, vlans
+from ..interfaces import terms, vlans
 from .guest_ports import Port
 
 Interfaces = Mapping[str, Mapping[str, Any]]

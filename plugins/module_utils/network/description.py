@@ -13,10 +13,10 @@ from functools import cached_property
 
 from ..core.effects import INTERRUPTS, Part
 from ..core.findings import listed
-from ..core.values import Difference, describe_value
 from ..core.wording import compare_lines
-from ..node.interfaces import stack, terms
-from ..node.interfaces.file import parse
+from ..core.words.values import Difference, describe_value
+from ..interfaces import stack, terms
+from ..interfaces.file import parse
 from .interfaces.interface import public_item, same
 from .interfaces.plan import InterfacesPlan, Item
 from .interfaces.writer import unknown_lines

@@ -11,9 +11,9 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ..guests.config import GuestConfig
-from ..node.interfaces import vlans
-from ..node.machine import Hangs, Machine, Unreadable
+from ..guest_config.config import GuestConfig
+from ..interfaces import vlans
+from ..machine.machine import Hangs, Machine, Unreadable
 
 _NODES = "/etc/pve/nodes"
 # By the prefix of the device of a running guest (PVE/Network.pm)

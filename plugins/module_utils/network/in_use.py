@@ -18,8 +18,8 @@ from ..cluster import running
 from ..cluster.corosync import Conf, parse_conf
 from ..cluster.membership import LOCAL_CONF, corosync_status
 from ..core.findings import Finding
-from ..node.commands import Command
-from ..node.machine import Hangs, Machine, Unreadable
+from ..machine.commands import Command
+from ..machine.machine import Hangs, Machine, Unreadable
 from .interfaces.address_checks import addresses
 from .interfaces.plan import InterfacesPlan
 

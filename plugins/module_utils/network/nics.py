@@ -17,9 +17,9 @@ from typing import Any
 
 from ..core.findings import Finding
 from ..core.parsers import read_mac
-from ..node.interfaces import terms
-from ..node.machine import Machine
-from ..node.nic_pins import DIRECTORY, link_file
+from ..hardware.nic_pins import DIRECTORY, link_file
+from ..interfaces import terms
+from ..machine.machine import Machine
 
 # PVE::IPRoute2 ip_link_is_physical accepts devices without a kind; containers have these for NICs
 CONTAINER_NICS = ("veth", "macvlan", "ipvlan")

@@ -13,10 +13,9 @@ from typing import Any
 
 from ..core.findings import Finding
 from ..core.wait import Deadline
-from ..node import ifupdown
-from ..node.commands import Command, Output
-from ..node.interfaces import file, terms
-from ..node.machine import Machine
+from ..interfaces import file, ifupdown, terms
+from ..machine.commands import Command, Output
+from ..machine.machine import Machine
 from .guard import BUSY, without_slaac_errors
 
 INTERFACES = "/etc/network/interfaces"

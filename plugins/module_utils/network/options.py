@@ -9,8 +9,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Literal
 
-from ..core.option import option, spec_of
-from ..node.interfaces.terms import TYPES
+from ..definitions.option import option, spec_of
+from ..interfaces.terms import TYPES
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from ..node.commands import Command
-from ..node.files import write
-from ..node.machine import Machine
+from ..machine.commands import Command
+from ..machine.files import write
+from ..machine.machine import Machine
 from . import slaac
 from .interfaces.interface import hwaddress_of
 from .interfaces.plan import InterfacesPlan

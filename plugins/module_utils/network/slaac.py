@@ -13,8 +13,8 @@ from __future__ import annotations
 import re
 import shlex
 
-from ..node import ifupdown
-from ..node.machine import Machine
+from ..interfaces import ifupdown
+from ..machine.machine import Machine
 
 _STANZA = re.compile(r"^[ \t]*iface[ \t]+([\w.-]+)[ \t]+inet6[ \t]+auto\b", re.MULTILINE)
 _PROXMOX_ADDON = "/usr/share/ifupdown2/addons/auto.py"

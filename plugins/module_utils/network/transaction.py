@@ -18,7 +18,7 @@ from typing import Any
 
 from ..core.errors import ProxmoxError, Timeout
 from ..core.formats import Format
-from ..node.commands import Cli, Command, value
+from ..machine.commands import Cli, Command, value
 from . import guard
 from .connectivity import Baseline
 from .interfaces.interface import route_of

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from ipaddress import ip_address, ip_network
 from typing import Any
 
-from ..guests.values import split_keys
+from ..guest_config.values import split_keys
 
 MIGRATION, REPLICATION = "migration", "replication"
 

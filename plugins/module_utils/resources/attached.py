@@ -11,8 +11,8 @@ from dataclasses import dataclass, replace
 
 from ..api.connection import Api
 from ..core.errors import ApiError
-from ..guests.config import Section
-from ..guests.guest import Guest
+from ..guest_config.config import Section
+from ..guest_config.guest import Guest
 from ..view.cluster import ClusterView
 
 

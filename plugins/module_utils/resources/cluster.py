@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..core import identifiers
-from ..core.resource import Field, Resource
+from ..definitions.resource import Field, Resource
 
 
 class Node(Resource):

@@ -15,11 +15,11 @@ from dataclasses import replace
 from typing import Any
 
 from ..api.connection import Api
-from ..core.changes import Present, Wanted
 from ..core.findings import Finding, did_you_mean
-from ..core.kinds import split_list
-from ..core.resource import Item, Resource
-from ..guests.guest import Guest
+from ..definitions.changes import Present, Wanted
+from ..definitions.kinds import split_list
+from ..definitions.resource import Item, Resource
+from ..guest_config.guest import Guest
 from ..view.cluster import ClusterView
 from .member_lists import MemberList
 from .run import kept

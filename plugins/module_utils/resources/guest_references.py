@@ -15,10 +15,10 @@ from dataclasses import dataclass
 
 from ..api.connection import Api
 from ..core.errors import ApiError, ConnectionLost
-from ..guests.config import Section
-from ..guests.devices import find_storage
-from ..guests.guest import Guest
-from ..guests.values import split_keys
+from ..guest_config.config import Section
+from ..guest_config.devices import find_storage
+from ..guest_config.guest import Guest
+from ..guest_config.values import split_keys
 from ..view.cluster import ClusterView
 
 # Yields each setting that refers to something, with the name of that

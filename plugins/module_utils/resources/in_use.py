@@ -11,10 +11,10 @@ from typing import Any
 
 from ..api.connection import Api
 from ..core import awaited
-from ..core.changes import Change
 from ..core.findings import Finding, listed
-from ..core.resource import Resource
-from ..guests.guest import CONTAINER, VM
+from ..definitions.changes import Change
+from ..definitions.resource import Resource
+from ..guest_config.guest import CONTAINER, VM
 from .guest_references import GuestUse
 
 

@@ -10,10 +10,10 @@ from collections.abc import Sequence
 
 from ..api.connection import Api
 from ..core import progress, workers
-from ..core.changes import Change, Wanted, declared
 from ..core.errors import ProxmoxError, Refused
-from ..core.options import Options
-from ..core.resource import Resource
+from ..definitions.changes import Change, Wanted, declared
+from ..definitions.resource import Resource
+from ..definitions.running_module import RunningModule
 from .run import Run
 
 OPTION = {
@@ -32,7 +32,7 @@ class ManyAtOnce(Run):
         """Return a job for each change, in their order."""
         raise NotImplementedError
 
-    def __init__(self, resource: Resource, module: Options, api: Api) -> None:
+    def __init__(self, resource: Resource, module: RunningModule, api: Api) -> None:
         super().__init__(resource, module, api)
         self.per_node = workers.given(api.options.get("workers")) or workers.PER_NODE
 

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ..core.changes import Change, Wanted
+from ..definitions.changes import Change, Wanted
 
 NOTE = (
     "With O(state=merged), O(config[].{}) keeps the members that somebody else has added. It only loses those that an earlier"

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from ..guests.values import get_number, get_switch
+from ..guest_config.values import get_number, get_switch
 from ..view.cluster import ClusterView
 
 SINCE = (9, 2, 30)

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from ..api.connection import Api
 from ..core.parsers import MIB
-from ..core.resource import Item, Resource
-from ..guests.options import parse_options
-from ..guests.storages import FreeSpace
+from ..definitions.resource import Item, Resource
+from ..guest_config.options import parse_options
+from ..guest_config.storages import FreeSpace
 from ..view.answers import Planned, Row
 from . import in_use
 from .cluster import Guest

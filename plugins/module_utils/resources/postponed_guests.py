@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ..api.connection import Api
-from ..core.changes import Wanted
-from ..core.resource import Resource
+from ..definitions.changes import Wanted
+from ..definitions.resource import Resource
 from ..view.cluster import ClusterView
 from .cluster import Guest
 

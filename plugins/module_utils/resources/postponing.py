@@ -12,9 +12,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ..api.connection import Api
-from ..core.changes import Wanted
 from ..core.grouping import Sentence
-from ..core.resource import Resource
+from ..definitions.changes import Wanted
+from ..definitions.resource import Resource
 from .cluster import Guest
 
 _NAMES = "it names the"

@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from ..api.connection import Api
-from ..core.changes import Change, Wanted
 from ..core.findings import Finding
-from ..core.lost_node import advice
-from ..core.resource import Resource
+from ..definitions.changes import Change, Wanted
+from ..definitions.resource import Resource
 from ..lease.losses import describe_risk
+from ..lease.lost_node import advice
 from ..view.cluster import ClusterView
 from .cluster import Guest
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ..core.changes import Change
+from ..definitions.changes import Change
 
 NOTE = (
     "O(config[].prune_backups) is set as a whole. With O(state=merged), the module refuses to drop a C(keep_) key that no earlier"

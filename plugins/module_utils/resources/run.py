@@ -17,8 +17,14 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..api.client import CONNECTION_SPEC, Client, asking
 from ..api.connection import Api, failure_reason
-from ..core.absence import Listing, contradictions
-from ..core.changes import (
+from ..core.errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
+from ..core.findings import Finding, listed
+from ..core.grouping import Sentence, collecting
+from ..core.parsers import tidied
+from ..core.reader import require_reader
+from ..core.secrecy.masking import Module
+from ..definitions.absence import Listing, contradictions
+from ..definitions.changes import (
     Change,
     Present,
     Wanted,
@@ -31,17 +37,11 @@ from ..core.changes import (
     refuse,
     require_applied,
 )
-from ..core.dict_options import as_dict
-from ..core.errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
-from ..core.findings import Finding, listed
-from ..core.grouping import Sentence, collecting
-from ..core.history import recording
-from ..core.masking import Module
-from ..core.options import Options
-from ..core.parsers import tidied
-from ..core.plan import Planner
-from ..core.reader import require_reader
-from ..core.resource import AtOnce, Item, Resource, Version, undocumented
+from ..definitions.dict_options import as_dict
+from ..definitions.plan import Planner
+from ..definitions.resource import AtOnce, Item, Resource, Version, undocumented
+from ..definitions.running_module import RunningModule
+from ..history import recording
 from . import postponing
 from .relations.state import Forecast
 
@@ -140,7 +140,7 @@ class ResourceModule:
             required_if=self.required_if(),
         )
         # a comparison is sent without it (shipping/subjects.py)
-        from ..core.history import recorder
+        from ..history import recorder
 
         recorder.run(module, self._main)
 
@@ -163,7 +163,7 @@ class ResourceModule:
         finally:
             api.close()
 
-    def wanted(self, module: Options, path: str = "config") -> Any:
+    def wanted(self, module: RunningModule, path: str = "config") -> Any:
         """The items, checked. Raises C(Refused)."""
         state = module.params["state"]
         config, given = module.params["config"], module.given
@@ -186,7 +186,7 @@ class ResourceModule:
     def resources(self) -> list[Resource]:
         return [self.resource]
 
-    def listings(self, module: Options, wanted: Any) -> list[Listing]:
+    def listings(self, module: RunningModule, wanted: Any) -> list[Listing]:
         """Return the lists that say what should exist. C(wanted): the result of that method."""
         if module.params["state"] in ("deleted", "gathered"):
             return []
@@ -204,7 +204,7 @@ class ResourceModule:
         on_ceph = type(self).ceph is not ResourceModule.ceph and not module.params.get("api_host")
         return self.ceph(module) if on_ceph else False
 
-    def api(self, module: Options, client: Client, ceph: Any = False) -> Api:
+    def api(self, module: RunningModule, client: Client, ceph: Any = False) -> Api:
         """C(ceph) is what C(monitors) returned."""
         api = self.access(client, ceph or None, on_ceph=ceph is not False)
         api.patience = self.resource.patience
@@ -215,17 +215,17 @@ class ResourceModule:
         api.options = {name: module.params[name] for name in self.resource.options}
         return api
 
-    def result(self, module: Options, api: Api, wanted: Any, **limits: Any) -> dict[str, Any]:
+    def result(self, module: RunningModule, api: Api, wanted: Any, **limits: Any) -> dict[str, Any]:
         return self.flow(module, api).result(self._state(module.params["state"]), wanted, **limits)
 
-    def flow(self, module: Options, api: Api) -> Run:
+    def flow(self, module: RunningModule, api: Api) -> Run:
         return Run(self.resource, module, api)
 
 
 class Run:
     """One execution against one API."""
 
-    def __init__(self, resource: Resource, module: Options, api: Api) -> None:
+    def __init__(self, resource: Resource, module: RunningModule, api: Api) -> None:
         self.resource = resource
         self.module = module
         self.api = api

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..api.connection import Api
-from ..core.changes import Change
 from ..core.findings import Finding, dotted, listed
-from ..core.resource import Version
+from ..definitions.changes import Change
+from ..definitions.resource import Version
 from ..view.nodes import NodeView
 
 

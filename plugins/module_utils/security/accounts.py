@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..api.client import Client
-from ..core.kinds import split_list
+from ..definitions.kinds import split_list
 
 _ADMINISTRATIVE = {"Permissions.Modify", "User.Modify", "Sys.Modify", "Sys.Console"}
 

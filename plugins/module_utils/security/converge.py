@@ -9,15 +9,15 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ..apt import packages
 from ..core import wording
-from ..core.changes import refuse
 from ..core.effects import Change
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding
-from ..node import packages
-from ..node.configuration import Configuration
-from ..node.files import write
-from ..node.machine import Machine
+from ..definitions.changes import refuse
+from ..machine.configuration import Configuration
+from ..machine.files import write
+from ..machine.machine import Machine
 from . import options, profile, rollback
 from .ssh import Logins
 

@@ -10,9 +10,9 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ..node.commands import Command
-from ..node.configuration import HEADER, Refresh, Setting
-from ..node.machine import Machine
+from ..machine.commands import Command
+from ..machine.configuration import HEADER, Refresh, Setting
+from ..machine.machine import Machine
 from . import sshd
 
 PACKAGES = ("fail2ban", "python3-systemd")

@@ -15,10 +15,10 @@ import shutil
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
-from ..node.commands import SYSTEMCTL
-from ..node.configuration import HEADER
-from ..node.files import write
-from ..node.machine import Machine
+from ..machine.commands import SYSTEMCTL
+from ..machine.configuration import HEADER
+from ..machine.files import write
+from ..machine.machine import Machine
 from . import ssh
 
 PREVIOUS = f"{ssh.DIRECTORY}.previous"

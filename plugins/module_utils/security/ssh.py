@@ -18,9 +18,9 @@ from typing import Any
 
 from ..cluster.membership import parse_json
 from ..core.errors import InputError, ProxmoxError
-from ..node.commands import Command
-from ..node.configuration import HEADER, Refresh, Setting
-from ..node.machine import Machine
+from ..machine.commands import Command
+from ..machine.configuration import HEADER, Refresh, Setting
+from ..machine.machine import Machine
 from . import sshd
 from .keys import public_key
 

@@ -19,8 +19,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from ..core.errors import CliError, NotInstalled
-from ..node.commands import Command
-from ..node.machine import Machine
+from ..machine.commands import Command
+from ..machine.machine import Machine
 
 MAIN = "/etc/ssh/sshd_config"
 # sshd fails if a Match block asks for a property that the connection lacks

@@ -12,9 +12,9 @@ from functools import cached_property
 from typing import TypeVar
 
 from ..api.connection import Api
-from ..guests.storages import FreeSpace
-from ..guests.values import get_text
-from ..node.machine import Machine
+from ..guest_config.storages import FreeSpace
+from ..guest_config.values import get_text
+from ..machine.machine import Machine
 
 Row = Mapping[str, object]
 _View = TypeVar("_View", bound="Answers")

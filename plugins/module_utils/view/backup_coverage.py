@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import re
 
-from ..guests.guest import Guest
-from ..guests.values import get_switch, get_text
+from ..guest_config.guest import Guest
+from ..guest_config.values import get_switch, get_text
 from .answers import Row
 from .cluster import ClusterView
 

@@ -11,7 +11,7 @@ from collections.abc import Collection
 from functools import cached_property
 
 from ..core.errors import ApiError
-from ..guests.guest import HOME_TAG, Guest
+from ..guest_config.guest import HOME_TAG, Guest
 from ..lease.record import Record
 from .answers import Row
 from .ha import HaStatus, HaView

@@ -19,13 +19,13 @@ from ..api.connection import failure_reason
 from ..core import units
 from ..core.errors import ApiError, ConnectionLost
 from ..core.findings import Finding, listed
-from ..guests.devices import Passthrough, find_storage, has_pci_address
-from ..guests.guest import VM
-from ..guests.needs import Needs
-from ..guests.storages import INACTIVE_HINT
-from ..guests.values import split_keys
+from ..guest_config.devices import Passthrough, find_storage, has_pci_address
+from ..guest_config.guest import VM
+from ..guest_config.needs import Needs
+from ..guest_config.storages import INACTIVE_HINT
+from ..guest_config.values import split_keys
+from ..interfaces import vlans
 from ..lease.losses import advise_finishing
-from ..node.interfaces import vlans
 from . import lost_vlans
 from .answers import Row
 from .backup_coverage import list_skipping_jobs

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from functools import cache, cached_property
 
 from ..core.errors import ApiError, ProxmoxError
-from ..guests.config import GuestConfig, Section
-from ..guests.guest import BACKUP_LOCK, CONTAINER, KINDS, VM, Guest, GuestKind
-from ..guests.values import get_number, get_switch, get_table, get_text
+from ..guest_config.config import GuestConfig, Section
+from ..guest_config.guest import BACKUP_LOCK, CONTAINER, KINDS, VM, Guest, GuestKind
+from ..guest_config.values import get_number, get_switch, get_table, get_text
 from .answers import Row
 from .ha import QUEUED
 from .storages import StorageView

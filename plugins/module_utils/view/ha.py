@@ -12,8 +12,8 @@ from dataclasses import dataclass, field
 from functools import cached_property, partial
 
 from ..core.errors import ApiError
-from ..core.kinds import split_list
-from ..guests.values import get_switch, get_table, get_text
+from ..definitions.kinds import split_list
+from ..guest_config.values import get_switch, get_table, get_text
 from .answers import Row
 from .nodes import NodeView
 
@@ -22,7 +22,7 @@ UNSETTLED = (*MOVING, "request_start", "request_stop")
 # Ours, for a resource that the manager has yet to see
 QUEUED = "queued"
 HA_RESOURCES = "/cluster/ha/resources"
-# The rule or group that keeps one guest on the nodes that suit it (resources/ha/pins.py). An upgrade prefixes a group.
+# The rule or group that keeps one guest on the nodes that suit it (ha/pins.py). An upgrade prefixes a group.
 _PIN = re.compile(r"(?:ha-group-)?auto-pin-(vm|ct)-(\d+)")
 
 

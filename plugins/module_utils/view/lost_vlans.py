@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ..guests.devices import Nic
-from ..node.interfaces import vlans
+from ..guest_config.devices import Nic
+from ..interfaces import vlans
 from .answers import Row
 
 

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
-from ..guests.values import get_list, get_number, get_table, get_text, split_keys
+from ..guest_config.values import get_list, get_number, get_table, get_text, split_keys
 from .answers import Answers, Row
 
 

@@ -15,11 +15,11 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from ..core.errors import ApiError, ConnectionLost
-from ..guests import storage_types
-from ..guests.devices import CLOUD_INIT_VOLUME
-from ..guests.guest import Guest
-from ..guests.values import get_number, get_switch, get_text
-from ..guests.volume_id import VolumeId
+from ..guest_config import storage_types
+from ..guest_config.devices import CLOUD_INIT_VOLUME
+from ..guest_config.guest import Guest
+from ..guest_config.values import get_number, get_switch, get_text
+from ..guest_config.volume_id import VolumeId
 from ..lease.losses import LOSSES, State
 from .answers import Row
 from .guests import GuestView

@@ -10,11 +10,11 @@ import re
 from functools import cached_property
 
 from ..core.errors import ApiError
-from ..guests import content_types
-from ..guests.devices import find_storage
-from ..guests.storages import FreeSpace, NodeStorage, Storage, StoredVolume
-from ..guests.values import get_text
-from ..guests.volume_id import VolumeId, name_of
+from ..guest_config import content_types
+from ..guest_config.devices import find_storage
+from ..guest_config.storages import FreeSpace, NodeStorage, Storage, StoredVolume
+from ..guest_config.values import get_text
+from ..guest_config.volume_id import VolumeId, name_of
 from .nodes import NodeView
 
 # Where a volume is in the storage's list of contents

@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from functools import cached_property, partial
 
 from ..api.product import ACTIVE_TASKS
-from ..guests.guest import BACKUP_LOCK, CONTAINER, GuestKind
-from ..guests.values import get_number, get_text
+from ..guest_config.guest import BACKUP_LOCK, CONTAINER, GuestKind
+from ..guest_config.values import get_number, get_text
 from .answers import Answers, Row
 
 

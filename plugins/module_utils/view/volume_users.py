@@ -14,9 +14,9 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 
-from ..guests.devices import Disk, find_storage
-from ..guests.guest import Guest
-from ..guests.volume_id import VolumeId
+from ..guest_config.devices import Disk, find_storage
+from ..guest_config.guest import Guest
+from ..guest_config.volume_id import VolumeId
 from .cluster import ClusterView
 
 DETACH_HINT = "Detach the volume there first, or reassign it to that guest"

@@ -10,12 +10,12 @@ import ipaddress
 from collections import Counter
 from collections.abc import Iterator
 
-from ...module_utils.node.interfaces import terms
-from . import segments
-from .cable_faults import Explained
+from ...module_utils.interfaces import terms
+from .cables import segments
+from .cables.cable_faults import Explained
+from .cables.segments import Segment
+from .cables.wiring import Wiring
 from .model import Finding, Node, Rack, some
-from .segments import Segment
-from .wiring import Wiring
 
 _INVENTORY = "Correct it in pve_network_interfaces"
 

@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ...module_utils.node.hardware import smart
-from ...module_utils.node.hardware.disks import is_on_san
+from ...module_utils.hardware import smart
+from ...module_utils.hardware.disks import is_on_san
 from .model import Data, Finding, Node, Outcome, Rack, some
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from ...module_utils.accept import disk_targets
-from . import segments
+from .cables import segments
 from .model import Data, Limits, Node, Rack
 
 TITLES = {"nvme": "NVMe", "ssd": "SSD", "hdd": "HDD"}

@@ -11,7 +11,7 @@ from collections import Counter
 
 from ...module_utils.accept.disk_targets import is_local
 from ...module_utils.core import units
-from ...module_utils.disks import luns
+from ...module_utils.storage import luns
 from . import damage, disk_limits
 from .model import Answers, Data, Finding, Limits, Node, Outcome, Plan, Rack, Series, answer_to, load_refusal, some
 

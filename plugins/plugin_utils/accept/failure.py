@@ -10,9 +10,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ...module_utils.core.findings import missing
-from . import function, redundancy, segments
+from . import function, redundancy
+from .cables import segments
+from .cables.wiring import Wiring
 from .model import Answers, Data, Finding, Node, Outcome, Plan, Rack, Series, answer_to, error_of, some
-from .wiring import Wiring
 
 _PEERS = 4
 _LONGEST_HOLD = 45

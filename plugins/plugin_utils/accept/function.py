@@ -12,8 +12,8 @@ from dataclasses import dataclass
 
 from ...module_utils.api import vm_lock
 from ...module_utils.core.findings import missing
+from .cables.wiring import Wiring
 from .model import Answers, Data, Finding, Node, Outcome, Plan, Rack, Series, answer_to, error_of, some
-from .wiring import Wiring
 
 _STEP_SECONDS = 8
 # They hold no new volumes, or whole LUNs only

@@ -11,11 +11,11 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 
-from ...module_utils.node.interfaces import terms
-from . import segments
-from .arrivals import Arrivals, Place
+from ...module_utils.interfaces import terms
+from .cables import segments
+from .cables.arrivals import Arrivals, Place
+from .cables.wiring import Port, Wiring
 from .model import Data, Finding, Limits, Node, Outcome, Rack, some
-from .wiring import Port, Wiring
 
 _STORAGE = {"storage", "ceph_public", "ceph_cluster"}
 # These often have a slow switch on purpose

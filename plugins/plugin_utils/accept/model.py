@@ -12,7 +12,7 @@ from functools import wraps
 from typing import Any, TypeVar
 
 from ...module_utils.core.findings import listed
-from ...module_utils.node.hardware import smart
+from ...module_utils.hardware import smart
 
 Data = Mapping[str, Any]
 # By step and host: the results of its calls, each with the C(item) of its call

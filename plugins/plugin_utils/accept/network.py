@@ -8,11 +8,12 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from . import configuration, nic_errors, segments
-from .arrivals import Arrivals
+from . import configuration, nic_errors
+from .cables import segments
+from .cables.arrivals import Arrivals
+from .cables.segments import Segment
+from .cables.wiring import Wiring
 from .model import Answers, Data, Finding, Limits, Outcome, Plan, Rack, Series, answer_to, load_refusal, some
-from .segments import Segment
-from .wiring import Wiring
 
 # The last ports that Proxmox's firewall opens for migrations, and with its macro for Ceph
 _MIGRATION_PORT, _CEPH_PORT = 60050, 7300

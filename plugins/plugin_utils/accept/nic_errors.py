@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from .arrivals import Arrivals, Place, numbered
+from .cables.arrivals import Arrivals, Place, numbered
 from .model import Data, Finding, Limits, Outcome, Rack, some
 
 Counters = Mapping[str, int]

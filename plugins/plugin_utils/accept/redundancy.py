@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ...module_utils.node.interfaces import terms
-from . import segments
+from ...module_utils.interfaces import terms
+from .cables import segments
 from .model import Finding, Node, Outcome, Rack, some
 
 

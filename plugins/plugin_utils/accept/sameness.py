@@ -12,8 +12,8 @@ from collections.abc import Iterator
 from ...module_utils.accept.disk_targets import is_local
 from ...module_utils.core import units
 from . import memory_notes
+from .cables.wiring import Wiring
 from .model import Answers, Data, Finding, Node, Outcome, Plan, Rack, some
-from .wiring import Wiring
 
 # Firmware and kernels reserve different amounts
 _MEMORY_TOLERANCE = 0.02

@@ -13,7 +13,8 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from ...module_utils.core.formats import Format
-from . import cabling, disks, failure, function, network, sameness
+from . import disks, failure, function, network, sameness
+from .cables import cabling
 from .model import Answers, Data, Finding, Outcome, Plan, Rack
 
 FORMAT = Format()

@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from ...module_utils.core.kinds import PRUNE
-from ...module_utils.core.resource import Item
-from ...module_utils.resources.relations import backup_jobs, mirrors, pruning
+from ...module_utils.backups import backup_jobs, mirrors, pruning
+from ...module_utils.definitions.kinds import PRUNE
+from ...module_utils.definitions.resource import Item
 from ...module_utils.resources.relations.losses import Loss
 from ..common.switches import read_switch
 from .storages import Storage, items_of

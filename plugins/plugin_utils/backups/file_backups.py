@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils.node.file_backup_runner import repository
+from ...module_utils.api.file_backup_runner import repository
 from .storages import WRITES, Storage
 
 VARIABLE = "pve_backup_files"

@@ -15,11 +15,12 @@ from typing import Any
 
 from ansible.parsing.vault import is_encrypted
 
-from ...module_utils.core import installed, lasting, master_key
+from ...module_utils.api import master_key
+from ...module_utils.backups.pruning import reaches
+from ...module_utils.core import installed, lasting
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding
-from ...module_utils.core.kinds import PRUNE
-from ...module_utils.resources.relations.pruning import reaches
+from ...module_utils.definitions.kinds import PRUNE
 from ..common import awx
 from ..common.findings import Place, missing_reference
 from ..common.switches import read_switch

@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ...module_utils.backups.catalog import Backup, key_problem
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding, listed
 from ...module_utils.core.units import in_future
-from ...module_utils.resources.backups.catalog import Backup, key_problem
 from ..common.findings import Place
 from .storages import STORAGES, Storage, fingerprint_of
 

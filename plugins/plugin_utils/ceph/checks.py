@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 
 from ...module_utils.ceph.health import counts
-from ...module_utils.node.answer import CephCheckInfo, CephInfo
+from ...module_utils.machine.answer import CephCheckInfo, CephInfo
 
 _OF_DATA = (
     "OSD_DOWN", "OSD_HOST_DOWN", "OSD_ORPHAN", "TOO_FEW_OSDS", "PG_AVAILABILITY", "PG_DEGRADED", "OBJECT_MISPLACED",

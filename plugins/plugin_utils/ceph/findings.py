@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 
 from ...module_utils.health.rows.ceph import NoAnswer, readings
 from ...module_utils.health.table import Examination
-from ...module_utils.node.answer import CephInfo, DaemonKind
+from ...module_utils.machine.answer import CephInfo, DaemonKind
 from .layout import Daemons
 from .status import first_answer
 

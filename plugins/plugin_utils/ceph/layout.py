@@ -10,8 +10,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ...module_utils.node.answer import DaemonKind
-from . import networks
+from ...module_utils.machine.answer import DaemonKind
+from ..network import ceph_networks as networks
 
 KINDS: tuple[DaemonKind, ...] = ("mons", "mgrs", "mds", "rgw")
 TITLES = {"mons": "monitor", "mgrs": "manager", "mds": "metadata server", "rgw": "RADOS gateway"}

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from ...module_utils.node.answer import CephInfo, DaemonInfo, DaemonKind, NodeInfo
-from ..cluster.members import lacks_quorum
+from ...module_utils.machine.answer import CephInfo, DaemonInfo, DaemonKind, NodeInfo
+from ..steps.membership import lacks_quorum
 
 # As node_info names incomplete ones
 _SINGULAR = {"mons": "mon", "mgrs": "mgr", "mds": "mds", "rgw": "rgw"}

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from ...module_utils.apt import architectures, ceph_releases
 from ...module_utils.core.findings import Finding
-from ...module_utils.node import architectures, ceph_releases
-from ...module_utils.node.answer import NodeInfo
-from . import networks
+from ...module_utils.machine.answer import NodeInfo
+from ..network import ceph_networks
 from .layout import Layout
 from .members import Members
 from .release import OFFERED, choose
@@ -26,7 +26,7 @@ def of_cluster(members: Members, layout: Layout, first: str | None, hosts: Seque
     elif first is None or first in members.silent:
         findings.append(Finding("pve_ceph_mons", f"no answer from {', '.join(members.silent)}, which administer Ceph"))
     if layout.networks.public is None:
-        variable, purpose = networks.PUBLIC
+        variable, purpose = ceph_networks.PUBLIC
         findings.append(Finding(variable, f"required, unless a network in pve_networks has the purpose {purpose}"))
     if source.repository != "manual":
         if source.release:
@@ -42,8 +42,8 @@ def of_addresses(members: Members, layout: Layout, hosts: Sequence[str]) -> Iter
     with_osds = [host for host in present if layout.osds.get(host)]
     with_daemons = [host for host in present if host in (*layout.daemons.mons, *layout.daemons.mds)]
     with_either = list(dict.fromkeys([*with_daemons, *with_osds]))
-    yield from _addresses(members.nodes, with_either, networks.PUBLIC[0], layout.networks.public)
-    yield from _addresses(members.nodes, with_osds, networks.CLUSTER[0], layout.networks.cluster)
+    yield from _addresses(members.nodes, with_either, ceph_networks.PUBLIC[0], layout.networks.public)
+    yield from _addresses(members.nodes, with_osds, ceph_networks.CLUSTER[0], layout.networks.cluster)
 
 
 def _unmounted(members: Members, hosts: Sequence[str]) -> Iterator[Finding]:
@@ -96,5 +96,5 @@ def _addresses(
         return
     for host in hosts:
         own = nodes[host]["addresses"]
-        if not networks.inside(own, cidr):
+        if not ceph_networks.inside(own, cidr):
             yield Finding(variable, f"expected an address in {cidr}, found {', '.join(own) or 'none'}", host=host)

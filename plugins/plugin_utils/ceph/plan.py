@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from ...module_utils.core.findings import Finding
-from ...module_utils.node.answer import DaemonKind
+from ...module_utils.machine.answer import DaemonKind
 from . import obstacles
 from .layout import KINDS, TITLES, Daemons, Layout, Networks
 from .members import Members

@@ -10,9 +10,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any, Protocol
 
-from ...module_utils.core.kinds import INT
-from ...module_utils.resources.ceph.pool_defaults import API_SIZES, completed
-from ...module_utils.resources.ceph.pools import CODING
+from ...module_utils.ceph.resources.pool_defaults import API_SIZES, completed
+from ...module_utils.ceph.resources.pools import CODING
+from ...module_utils.definitions.kinds import INT
 
 POOLS = "pve_ceph_pools"
 _DEFAULT_RULE = "replicated_rule"

@@ -14,9 +14,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fractions import Fraction
 from typing import Any, NamedTuple
 
+from ...module_utils.apt import ceph_releases
+from ...module_utils.ceph.resources.config import normal
 from ...module_utils.core.findings import Finding, listed
-from ...module_utils.node import ceph_releases
-from ...module_utils.resources.ceph.config import normal
 from .pool_demands import Demand, Variables, list_items, read_number
 
 CLASS_SHORTAGE = "ceph-class-shortage"

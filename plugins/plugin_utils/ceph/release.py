@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from ...module_utils.apt import architectures
+from ...module_utils.apt import ceph_releases as releases
 from ...module_utils.core.findings import Finding, listed
-from ...module_utils.node import architectures
-from ...module_utils.node import ceph_releases as releases
-from ...module_utils.node.answer import NodeInfo
+from ...module_utils.machine.answer import NodeInfo
 
 # The Proxmox VE that a new machine gets
 _CURRENT = {"bookworm": "8.4", "trixie": "9.3"}

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ...module_utils.ceph.health import osd_problem
-from ...module_utils.node.answer import CephCheckInfo, CephInfo
+from ...module_utils.machine.answer import CephCheckInfo, CephInfo
 
 
 def first_answer(cephs: Iterable[CephInfo | None]) -> CephInfo | None:

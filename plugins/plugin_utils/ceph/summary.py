@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ...module_utils.node.answer import CephInfo
+from ...module_utils.machine.answer import CephInfo
 from .status import active_managers, good_osds, unmuted_checks
 
 

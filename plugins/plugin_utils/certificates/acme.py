@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ...module_utils.core.errors import InputError
-from ...module_utils.resources.datacenter import ACME_DOMAINS
+from ...module_utils.datacenter.datacenter import ACME_DOMAINS
 
 
 def node_options(

@@ -12,7 +12,7 @@ from typing import Any
 
 from ...module_utils.core import identifiers
 from ...module_utils.core.findings import Finding
-from ...module_utils.node.answer import NodeInfo
+from ...module_utils.machine.answer import NodeInfo
 
 # Results of node_info by host, empty for those that did not answer
 Nodes = Mapping[str, NodeInfo]

@@ -13,12 +13,12 @@ from collections.abc import Collection, Iterator, Mapping
 from functools import cache
 from typing import Any
 
-from ...module_utils.core.dict_options import as_dict
-from ...module_utils.core.kinds import option_name
-from ...module_utils.core.resource import Item, Resource
-from ...module_utils.resources import match_expression
-from ...module_utils.resources.all import RESOURCES
-from ...module_utils.resources.storage import Storage
+from ...module_utils.catalog.all import RESOURCES
+from ...module_utils.datacenter import match_expression
+from ...module_utils.definitions.dict_options import as_dict
+from ...module_utils.definitions.kinds import option_name
+from ...module_utils.definitions.resource import Item, Resource
+from ...module_utils.storage.resources.storage import Storage
 
 _BY_VARIABLE = {one.variable: one for one in RESOURCES if one.variable} | {"pve_backup_storages": Storage}
 

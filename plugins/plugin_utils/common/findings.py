@@ -13,7 +13,7 @@ from functools import lru_cache
 from typing import Any
 
 from ...module_utils.core.findings import Finding, did_you_mean
-from ...module_utils.core.url_secrets import is_header_key, is_url_key, mask_refused, mask_url
+from ...module_utils.core.secrecy.url_secrets import is_header_key, is_url_key, mask_refused, mask_url
 
 HIDDEN = "a hidden value"
 # If all hosts have a finding, they are listed up to this number

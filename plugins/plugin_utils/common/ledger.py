@@ -19,7 +19,7 @@ from pathlib import Path
 
 from ansible import constants
 
-from ...module_utils.core.history.events import Event
+from ...module_utils.history.events import Event
 
 # A module that can change something was started. One has changed something.
 STARTED, CHANGED = "started", "changed"

@@ -19,11 +19,11 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.action import ActionBase
 
+from ...module_utils.catalog import locking
 from ...module_utils.core import wording
 from ...module_utils.core.errors import without_all_clear
-from ...module_utils.core.history.recorder import RECEIPT
+from ...module_utils.history.recorder import RECEIPT
 from ...module_utils.lease.identity import VARIABLE, Run
-from ...module_utils.operations import locking
 
 # These take the lock to rebuild a guest
 _REBUILDING = ("vm", "container", "resources")

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.core import wording
-from ...module_utils.core.readable import describe_line
+from ...module_utils.core.words.readable import describe_line
 from . import ledger, repeats
 
 DEBUG = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")

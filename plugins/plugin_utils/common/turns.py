@@ -14,9 +14,9 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ...module_utils.catalog.index import DEFINITIONS
 from ...module_utils.core.findings import one_line
 from ...module_utils.lease import identity, turn
-from ...module_utils.resources.index import DEFINITIONS
 from .runs import this_run
 
 

@@ -19,8 +19,8 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ...module_utils.core import wording
-from ...module_utils.core.masking import masked
-from ...module_utils.core.readable import describe_line
+from ...module_utils.core.secrecy.masking import masked
+from ...module_utils.core.words.readable import describe_line
 
 
 class WithoutFacts(ActionBase):

@@ -13,9 +13,9 @@ from typing import Any
 
 import yaml
 
-from ...module_utils.core.kinds import split_list
+from ...module_utils.definitions.kinds import split_list
 from ...module_utils.gather import resources
-from ...module_utils.node.options import map_variables
+from ...module_utils.host.options import map_variables
 from ..common.yaml_quotes import choose_quotes
 
 # Variables of the connection, which no host reports

@@ -11,9 +11,9 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 from ...module_utils.core.findings import Finding, Invalid, expected
-from ...module_utils.core.kinds import option_name
+from ...module_utils.definitions.kinds import option_name
+from ..inventory.guest_keys import KINDS, VARIABLE, unknown
 from .entry import Entry, read_defaults, read_entry
-from .keys import KINDS, VARIABLE, unknown
 from .module_options import Item
 from .site import Site
 from .systems import System, join

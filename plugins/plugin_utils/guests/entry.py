@@ -12,10 +12,10 @@ from typing import Any
 
 from ...module_utils.core.findings import Finding, Invalid, expected
 from ..common.switches import read_switch
+from ..inventory.guest_keys import absent, with_booleans
 from . import interfaces, module_options
 from .connection import Connection, read_connection
 from .guest import merge
-from .keys import absent, with_booleans
 from .site import Site
 from .software import Software, read_software
 from .unused import unused

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ...module_utils.core.kinds import split_list
+from ...module_utils.definitions.kinds import split_list
 from .systems import System
 
 MODULE = "guest_firewall"

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.core.findings import Invalid, expected, listed
-from ...module_utils.resources.guests.vm import VirtualMachine
-from .keys import KINDS, TRANSLATED, VALID
-from .presets import DEFAULTS, PRESETS
+from ...module_utils.guests.vm import VirtualMachine
+from ..inventory.guest_keys import KINDS, TRANSLATED, VALID
+from ..inventory.presets import DEFAULTS, PRESETS
 from .site import Site
 from .values import INHERITED, Origin, Value
 

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ...module_utils.core.kinds import parse_property_string
+from ...module_utils.definitions.kinds import parse_property_string
+from ..inventory.guest_keys import NETWORK
 from .connection import Connection
 from .guest import Guest
-from .keys import NETWORK
 from .values import Options, Origin, Value
 from .volumes import lists_cloud_init
 

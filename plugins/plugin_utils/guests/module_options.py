@@ -9,13 +9,13 @@ from __future__ import annotations
 from typing import Any
 
 from ...module_utils.core.findings import Invalid
-from ...module_utils.core.kinds import LIST
 from ...module_utils.core.parsers import read_mebibytes
-from ...module_utils.resources.guests.options.written import DEFAULTS
+from ...module_utils.definitions.kinds import LIST
+from ...module_utils.guests.options.written import DEFAULTS
+from ..inventory.guest_keys import TRANSLATED
 from . import interfaces, volumes
 from .connection import Connection
 from .guest import Guest
-from .keys import TRANSLATED
 from .site import Site
 from .values import INHERITED, Options, Origin, Value
 

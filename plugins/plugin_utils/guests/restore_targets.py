@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils.resources.ha.placement import AVOIDING
+from ...module_utils.ha.placement import AVOIDING
 from .vmids import UNKNOWN
 
 Item = Mapping[str, Any]

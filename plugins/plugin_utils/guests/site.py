@@ -12,9 +12,9 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.core.findings import Invalid, missing
-from ...module_utils.core.kinds import LIST, TAGS
-from ...module_utils.resources.guests.image_files.names import stored_name
-from ...module_utils.resources.guests.images import content_type
+from ...module_utils.definitions.kinds import LIST, TAGS
+from ...module_utils.guests.image_files.names import stored_name
+from ...module_utils.guests.images import content_type
 
 # The key in C(pve_guest_storages) for guests with any tag or none
 EVERY = "*"

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.core.findings import expected
-from ...module_utils.node.locales import read_locale
+from ...module_utils.host.locales import read_locale
 from .guest import Guest
 
 

@@ -13,10 +13,10 @@ from typing import Any
 from ansible.utils.display import Display
 
 from ...module_utils.core.errors import InputError
+from ..inventory.guest_keys import KINDS
 from . import firewalls
 from .all_entries import Described, describe
 from .entry import Entry
-from .keys import KINDS
 from .module_options import Item
 from .site import Site
 

@@ -11,8 +11,8 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from ...module_utils.core.findings import Finding, Invalid, expected, missing
-from ...module_utils.node import service_check
-from ...module_utils.resources.guests.options.written import DESCRIPTIVE
+from ...module_utils.guests.options.written import DESCRIPTIVE
+from ...module_utils.host import service_check
 from ..common import ip
 from .entry import Entry
 

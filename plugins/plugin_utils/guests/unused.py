@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ...module_utils.core.findings import Finding, listed
+from ..inventory.guest_keys import NETWORK
+from ..inventory.presets import PRESETS
 from .connection import Connection
 from .guest import Guest
-from .keys import NETWORK
-from .presets import PRESETS
 from .values import Options, Origin
 
 # They take effect outside of the item of the module

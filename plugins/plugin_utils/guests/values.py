@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from enum import IntEnum
 from typing import Any
 
-from ...module_utils.core.kinds import option_name
+from ...module_utils.definitions.kinds import option_name
 
 # In place of data: the guest keeps what its source or its installation has given it
 INHERITED = object()

@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING
 
 from ...module_utils.core.findings import Invalid, expected
 from ..common.switches import read_switch
+from ..inventory.guest_keys import KINDS
 from .connection import Connection
 from .guest import Guest
-from .keys import KINDS
 from .values import Origin, Value
 
 if TYPE_CHECKING:

@@ -10,10 +10,10 @@ import re
 from collections.abc import Mapping
 
 from ...module_utils.core.findings import Invalid
-from ...module_utils.resources.guests.options.cloud_init import choose_drive_slot
-from ...module_utils.resources.guests.options.slot_choice import find_free_drive
+from ...module_utils.guests.options.cloud_init import choose_drive_slot
+from ...module_utils.guests.options.slot_choice import find_free_drive
+from ..inventory.presets import PRESETS
 from .guest import Guest
-from .presets import PRESETS
 from .site import Site
 from .values import Options, Origin, Value
 

@@ -17,8 +17,8 @@ from ansible.playbook.task import Task
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ...module_utils.core.history import recorder
-from ...module_utils.core.history.events import OF_CHANGES, RUN_FAILED, Event, short
+from ...module_utils.history import recorder
+from ...module_utils.history.events import OF_CHANGES, RUN_FAILED, Event, short
 from ..common import ledger
 from . import origin
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ...module_utils.core.history.events import DONE, FAILED, Event
-from ...module_utils.core.url_secrets import mask_text
+from ...module_utils.core.secrecy.url_secrets import mask_text
+from ...module_utils.history.events import DONE, FAILED, Event
 from ..hooks import journal
 from .actions import now
 

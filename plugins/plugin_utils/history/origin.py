@@ -14,7 +14,7 @@ from typing import Any
 
 from ansible import context
 
-from ...module_utils.core.history.events import Origin
+from ...module_utils.history.events import Origin
 from ..common import ledger, project, runs
 from ..common.checkout import read_head
 

@@ -12,11 +12,11 @@ from dataclasses import replace
 
 from ansible.playbook.task import Task
 
-from ...module_utils.core.history.events import BEGUN, DONE, FAILED, REPLACED, RUN_FAILED, Event
+from ...module_utils.history.events import BEGUN, DONE, FAILED, REPLACED, RUN_FAILED, Event
 from ..common import ledger
-from ..phases.context import Data, Run
-from ..phases.members import membership
-from ..phases.model import Call
+from ..steps.context import Data, Run
+from ..steps.members import membership
+from ..steps.model import Call
 from .actions import Delivers, can_change, event, target
 
 

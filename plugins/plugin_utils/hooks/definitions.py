@@ -14,7 +14,7 @@ from ansible.parsing.mod_args import FREEFORM_ACTIONS
 from ansible.playbook.handler import Handler
 from ansible.playbook.task import Task
 
-from ..validation.raw import is_vaulted
+from ..inventory.raw import is_vaulted
 from . import private_files
 from .vaults import is_vault, texts_in
 

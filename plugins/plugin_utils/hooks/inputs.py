@@ -17,7 +17,7 @@ from ansible import template
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
-from ..validation.raw import is_vaulted
+from ..inventory.raw import is_vaulted
 from . import host_facts, secrets
 from .definitions import FREE_FORM
 from .journal import Definition, Inputs

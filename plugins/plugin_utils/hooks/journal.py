@@ -14,7 +14,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from urllib.parse import quote
 
-from ...module_utils.node.private_paths import PrivatePaths
+from ...module_utils.machine.private_paths import PrivatePaths
 from ..common import ledger
 
 CHANGED, UNPREDICTED, FAILED = "changed", "unpredicted", "failed"

@@ -13,7 +13,7 @@ from typing import Any
 from ansible.parsing.dataloader import DataLoader
 
 from ..common.findings import HIDDEN
-from ..validation.values import Values
+from ..inventory.values import Values
 from .journal import Outcome
 from .vaults import texts_in, vaulted_variables
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from ...module_utils.node.private_paths import PrivatePaths
+from ...module_utils.machine.private_paths import PrivatePaths
 from .vaults import texts_in
 
 Arguments = Mapping[str, object]

@@ -11,7 +11,7 @@ import re
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
-from ..validation.raw import is_vaulted
+from ..inventory.raw import is_vaulted
 from . import host_facts, secrets
 from .vaults import templates_in, texts_in
 

@@ -13,7 +13,7 @@ from ansible import template
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import is_encrypted
 
-from ..validation.raw import leaves
+from ..inventory.raw import leaves
 
 
 def is_vault(path: str) -> bool:

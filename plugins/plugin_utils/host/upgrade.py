@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ...module_utils.node import ceph_keys
-from ...module_utils.node.answer import NodeInfo
+from ...module_utils.apt import ceph_keys
+from ...module_utils.machine.answer import NodeInfo
 
 _SERVERS = ("ceph-base", "corosync-qnetd", "proxmox-backup-server")
 

@@ -21,7 +21,7 @@ from ansible.utils.encrypt import do_encrypt
 
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding
-from ...module_utils.node.hardware.serials import is_distinctive
+from ...module_utils.hardware.serials import is_distinctive
 from ...module_utils.security.keys import without_comment
 from ..common.ip import address
 from . import first_network, methods

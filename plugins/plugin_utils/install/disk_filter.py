@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
-from ...module_utils.node.hardware.serials import is_distinctive
+from ...module_utils.hardware.serials import is_distinctive
 
 PARTITION = re.compile(r"-part\d+$")
 # Properties that have the rest of a link's name, with what may follow (udev rules 60-persistent-storage)

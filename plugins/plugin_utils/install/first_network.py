@@ -14,10 +14,10 @@ from itertools import combinations
 from typing import Any
 
 from ...module_utils.core.findings import Finding, listed
+from ...module_utils.interfaces import stack, terms
 from ...module_utils.network.interfaces import removal
 from ...module_utils.network.interfaces.checks import check_interfaces
 from ...module_utils.network.interfaces.plan import plan_interfaces
-from ...module_utils.node.interfaces import stack, terms
 from .management import Item, Management, mac_of
 from .options import section
 

@@ -23,7 +23,7 @@ from pathlib import Path
 
 from ...module_utils.core.errors import InputError, NotInstalled
 from ...module_utils.core.findings import Finding, dotted
-from ...module_utils.node.files import write
+from ...module_utils.machine.files import write
 from .images import Product
 from .options import VARIABLE, section
 from .server import toml

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ...module_utils.node.interfaces import terms
+from ...module_utils.interfaces import terms
 from ..common.ip import address, network
 
 Item = Mapping[str, Any]

@@ -11,8 +11,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ...module_utils.interfaces import terms
 from ...module_utils.network.interfaces.address_checks import addresses, destinations
-from ...module_utils.node.interfaces import terms
 
 Interfaces = Sequence[Mapping[str, Any]]
 

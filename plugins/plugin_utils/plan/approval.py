@@ -11,11 +11,13 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ...module_utils.core.errors import InputError, ProxmoxError
+from ..catalog.registry import STEPS
+from ..guests.phases import guest, inner_servers
 from ..hooks import journal
-from ..phases import guest, guest_system, inner_servers, server_guest
-from ..phases.context import Host
-from ..phases.registry import STEPS
-from ..validation import handover
+from ..host.phases import guest_system
+from ..inventory import handover
+from ..pbs.phases import server_guest
+from ..steps.context import Host
 from . import artifacts, broader, mismatch, stored
 from .approval_rules import GUEST_SYSTEM, RULES, SERVER_GUEST, SET_UP, ApprovedPlan
 from .lines import Line, list_nodes

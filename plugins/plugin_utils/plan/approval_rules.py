@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from ..phases.registry import STEPS
+from ..catalog.registry import STEPS
 from . import hook_lines, pending
 from .covering import covers
 from .lines import REMOVING, Line

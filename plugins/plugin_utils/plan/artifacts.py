@@ -11,8 +11,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..common import awx
-from ..validation import handover
-from ..validation.raw import plain
+from ..inventory import handover
+from ..inventory.raw import plain
 from .lines import Line
 from .stored import FORMAT
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..phases.registry import STEPS
+from ..catalog.registry import STEPS
 from .lines import Line, reworded
 
 _DAEMONS = ("ceph_mon", "ceph_mgr", "ceph_mds")

@@ -12,9 +12,10 @@ from __future__ import annotations
 import functools
 from collections.abc import Callable, Iterable
 
-from ..phases import checkout, registry
-from ..phases.context import Host
-from ..phases.model import Phase, Step
+from ..catalog import registry
+from ..resources import checkout
+from ..steps.context import Host
+from ..steps.model import Phase, Step
 from . import comparison, hook_facts, hook_preview, outlook
 
 

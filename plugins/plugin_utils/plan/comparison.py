@@ -14,26 +14,21 @@ from ansible.errors import AnsibleError
 
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS, Change
 from ...module_utils.core.errors import ProxmoxError
-from ...module_utils.node import shutdown_record
-from ..cluster.members import is_isolated, select_speakers
+from ...module_utils.lease import shutdown_record
+from ..apt import debian
+from ..backups.phases import survivors
+from ..catalog import registry
 from ..common import awx, repeats
+from ..guests.phases import guest, inner_servers
 from ..hooks import journal
-from ..phases import (
-    debian,
-    guest,
-    guest_system,
-    inner_servers,
-    members,
-    registry,
-    rejoining,
-    resources,
-    selection,
-    server_guest,
-    survivors,
-    tracking,
-)
-from ..phases.context import SEEN, Data, Host, Run
-from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
+from ..host.phases import guest_system
+from ..pbs.phases import server_guest
+from ..resources import tracking
+from ..resources.phases import resources
+from ..steps import members, rejoining, selection
+from ..steps.context import SEEN, Data, Host, Run
+from ..steps.membership import is_isolated, select_speakers
+from ..steps.model import Call, Note, Phase, Problem, Step, Unknown, Work
 from ..validation.declared import index_interfaces
 from . import approval, hook_lines, pending, postponement, releases
 from .lines import Kind, Line, complete, line, remark

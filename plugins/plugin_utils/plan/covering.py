@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ...module_utils.core.changes import HIDDEN
 from ...module_utils.core.effects import INTERRUPTS, MOVES_DATA
-from ...module_utils.resources.guests.options.notes import is_marked, remove_marks
-from ..phases.registry import STEPS
+from ...module_utils.definitions.changes import HIDDEN
+from ...module_utils.guests.options.notes import is_marked, remove_marks
+from ..catalog.registry import STEPS
 from .lines import Line
 
 _CREATING = ("create", "recreate", "join", "add")

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from ansible import constants
 
-from ...module_utils.node.private_paths import PrivatePaths
+from ...module_utils.machine.private_paths import PrivatePaths
 from ..hooks import host_facts, journal
-from ..phases.context import Data, Host
-from ..phases.model import Call, Phase, Work
+from ..steps.context import Data, Host
+from ..steps.model import Call, Phase, Work
 
 PHASE = Phase("hook_facts")
 

@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ...module_utils.core.effects import Change
+from ..catalog.registry import POSITION, STEPS
 from ..hooks import results
 from ..hooks.journal import CHANGED, FAILED, Outcome
-from ..phases.context import Run
-from ..phases.registry import POSITION, STEPS
+from ..steps.context import Run
 from .lines import Kind, Line, line
 
 # In the new values of a task's line: the text of the line that it replaces

@@ -12,12 +12,12 @@ from dataclasses import asdict, replace
 
 from ansible.errors import AnsibleError
 
+from ..catalog.registry import POSITION
 from ..common import hooks as files
 from ..hooks import check_mode, inputs, journal, masking, private_files
-from ..phases import hooks
-from ..phases.context import Data, Host
-from ..phases.model import Call, Phase, Work
-from ..phases.registry import POSITION
+from ..hooks.phases import hooks
+from ..steps.context import Data, Host
+from ..steps.model import Call, Phase, Work
 from . import comparison
 
 PHASE = Phase("hook_preview")

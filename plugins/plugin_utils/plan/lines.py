@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping
 from typing import Literal, NotRequired, TypedDict, cast
 
 from ...module_utils.core.effects import Change
-from ..phases.model import Step
+from ..steps.model import Step
 
 Kind = Literal["change", "problem", "unknown"]
 REMOVING = ("delete", "recreate")

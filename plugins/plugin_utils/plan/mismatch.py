@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Mapping, Sequence
 
-from ...module_utils.core.readable import describe_subject
+from ...module_utils.core.words.readable import describe_subject
 from .approval_rules import ApprovedPlan
 from .covering import known_values
 from .lines import Line

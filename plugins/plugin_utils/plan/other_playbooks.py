@@ -6,25 +6,17 @@
 
 from __future__ import annotations
 
-from ..phases import (
-    accept,
-    accept_stages,
-    backup_recovery,
-    ceph_upgrade,
-    drill,
-    gather,
-    history,
-    install,
-    patch,
-    power,
-    recover,
-    recover_ceph,
-    recover_power,
-    recover_report,
-    restore,
-    upgrade,
-)
-from ..phases.model import list_phases
+from ..accept.phases import accept, accept_stages
+from ..ceph.phases import ceph_upgrade
+from ..gather.phases import gather, patch
+from ..health.phases import history
+from ..install.phases import install
+from ..pbs.phases import backup_recovery
+from ..recover.phases import recover, recover_ceph, recover_power, recover_report
+from ..restore.phases import drill, restore
+from ..shutdown.phases import power
+from ..steps.model import list_phases
+from ..upgrade.phases import upgrade
 from . import updates
 
 _FILES = (

@@ -9,9 +9,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ..common import awx
-from ..phases import preflight, selection, server_preflight, verify
-from ..phases.context import SEEN, Host, Run
-from ..phases.model import Call, Phase, Work
+from ..health.phases import verify
+from ..pbs.phases import server_preflight
+from ..preflight.phases import preflight
+from ..steps import selection
+from ..steps.context import SEEN, Host, Run
+from ..steps.model import Call, Phase, Work
 from . import artifacts, comparison, pending, undeclared
 from .lines import Line, remark
 from .page import for_approval, page

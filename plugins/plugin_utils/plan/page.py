@@ -13,10 +13,10 @@ import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from typing import cast
 
-from ...module_utils.core.changes import HIDDEN
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS
-from ...module_utils.core.readable import adds_name, describe_line, describe_subject
-from ...module_utils.core.values import Difference, describe_entry, describe_value, list_differences
+from ...module_utils.core.words.readable import adds_name, describe_line, describe_subject
+from ...module_utils.core.words.values import Difference, describe_entry, describe_value, list_differences
+from ...module_utils.definitions.changes import HIDDEN
 from . import hook_lines, pending
 from .lines import Line
 

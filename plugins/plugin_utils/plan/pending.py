@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from ...module_utils.core import awaited
-from ..phases.context import Run
-from ..phases.registry import POSITION
+from ..catalog.registry import POSITION
+from ..steps.context import Run
 from .lines import Line
 
 ACTION = "pending"

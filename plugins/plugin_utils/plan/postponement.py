@@ -9,11 +9,11 @@ To Ansible, they are unreachable from then on, so that no play waits for them ag
 
 from __future__ import annotations
 
-from ...module_utils.core.lost_node import LOGIN_NEEDS_CLUSTER, advice
-from ...module_utils.node.answer import NodeInfo
+from ...module_utils.lease.lost_node import LOGIN_NEEDS_CLUSTER, advice
+from ...module_utils.machine.answer import NodeInfo
+from ..guests.phases import inner_servers
 from ..install.new_host_key import is_about_host_key
-from ..phases import inner_servers
-from ..phases.context import SEEN, Host, Run, node_of
+from ..steps.context import SEEN, Host, Run, node_of
 
 REASON = "is offline, so all that concerns it is postponed"
 

@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ..phases.context import Data, Run
-from ..phases.model import Call, Step
+from ..steps.context import Data, Run
+from ..steps.model import Call, Step
 from . import approval, comparison
 from .lines import complete
 

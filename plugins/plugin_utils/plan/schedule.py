@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ..catalog.registry import POSITION, STEPS
 from ..hooks import journal
-from ..phases.context import Data, Run
-from ..phases.model import Phase, Step
-from ..phases.registry import POSITION, STEPS
-from ..phases.resources import RECORDS
+from ..resources.phases.resources import RECORDS
+from ..steps.context import Data, Run
+from ..steps.model import Phase, Step
 from .lines import list_nodes
 
 PLAN = "__pve_plan"

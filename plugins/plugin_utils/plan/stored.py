@@ -10,9 +10,9 @@ from typing import Any
 
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS
 from ...module_utils.core.formats import Data, Format
-from ...module_utils.core.url_secrets import mask_values
+from ...module_utils.core.secrecy.url_secrets import mask_values
 from ...module_utils.core.wording import RUNNING_SYSTEM
-from ..phases.registry import STEPS
+from ..catalog.registry import STEPS
 from .lines import REMOVING, Line, complete, reworded
 
 # In a migrated line whose words were vague: by action, the subjects that it also approves

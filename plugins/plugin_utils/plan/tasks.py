@@ -12,13 +12,14 @@ from dataclasses import dataclass
 from ansible.errors import AnsibleLookupError
 from ansible.parsing.dataloader import DataLoader
 
-from ...module_utils.core.changes import refuse
 from ...module_utils.core.errors import InputError, ProxmoxError
 from ...module_utils.core.findings import missing
-from ..phases import registry, selection
-from ..phases.context import Data, Run
-from ..phases.model import Call, Note, Phase, Problem, Step
-from ..validation.removed import find_removed
+from ...module_utils.definitions.changes import refuse
+from ..catalog import registry
+from ..inventory.removed import find_removed
+from ..steps import selection
+from ..steps.context import Data, Run
+from ..steps.model import Call, Note, Phase, Problem, Step
 from . import approval, catalog, comparison
 from .schedule import SITE, Schedule
 

@@ -14,13 +14,13 @@ from collections.abc import Iterator, Mapping, Sequence
 
 import yaml
 
-from ...module_utils.resources.tracking.existing import GUESTS
-from ..phases.consents import REMOVALS
-from ..phases.context import Data, Host, Run
-from ..phases.declarations import KINDS, sweeping_state, variable_of
-from ..report.undeclared import label, title
-from ..validation.plain_lists import PLAIN_LISTS
-from ..validation.presence import PLACEMENT
+from ...module_utils.catalog.tracking.existing import GUESTS
+from ..health.report.undeclared import label, title
+from ..inventory.plain_lists import PLAIN_LISTS
+from ..inventory.presence import PLACEMENT
+from ..resources.declarations import KINDS, sweeping_state, variable_of
+from ..steps.consents import REMOVALS
+from ..steps.context import Data, Host, Run
 from .page import WIDTH
 
 # Further objects are only named

@@ -16,12 +16,12 @@ from typing import Any
 from ...module_utils.core import wording
 from ...module_utils.core.effects import INTERRUPTS, Change
 from ...module_utils.core.findings import listed
-from ...module_utils.maintenance.updates.versions import Versions
+from ...module_utils.upgrade.updates.versions import Versions
 from ..common import awx
-from ..phases import upgrade
-from ..phases.context import Host, Run
-from ..phases.model import Call, Phase, Problem, Work
-from ..updates import request, saved_plan
+from ..steps.context import Host, Run
+from ..steps.model import Call, Phase, Problem, Work
+from ..upgrade import request, saved_plan
+from ..upgrade.phases import upgrade
 from .page import for_approval, page
 
 PHASE = Phase("upgrade_plan", run_by="playbooks/upgrade.yml")

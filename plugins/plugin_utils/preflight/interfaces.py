@@ -11,7 +11,7 @@ from typing import Any
 
 from ...module_utils.core.findings import Finding
 from ...module_utils.core.parsers import read_mac, tidied
-from ...module_utils.node.interfaces import stack
+from ...module_utils.interfaces import stack
 from .limits import Machine
 
 

@@ -10,15 +10,15 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ...module_utils.apt import architectures
 from ...module_utils.ceph.osd.disk_safety import by_hand, giving_up, list_uses, only_ceph, possible_leftovers
 from ...module_utils.ceph.osd.disks import GROUP, VOLUME
 from ...module_utils.ceph.osd.options import read_fsids
 from ...module_utils.ceph.osd.take_back import NEVER_WIPES
 from ...module_utils.core.findings import Finding
-from ...module_utils.node import architectures
-from ...module_utils.node.hardware.disk_names import meant_by
+from ...module_utils.hardware.disk_names import meant_by
 from ..common.switches import read_switch
-from ..disks import losing_names
+from ..storage import losing_names
 from .limits import GIB, Machine, number
 
 # The rest is reserved for firmware, the kernel image and the crash kernel

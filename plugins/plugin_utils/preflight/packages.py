@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ...module_utils.apt import grub_devices
 from ...module_utils.core.findings import Finding
-from ...module_utils.node import grub_devices
 from .limits import Machine
 
 

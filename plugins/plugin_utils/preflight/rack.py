@@ -12,9 +12,9 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from ...module_utils.core.findings import Finding
-from ...module_utils.disks import luns
+from ...module_utils.storage import luns
 from ..common.repeats import FEW
-from ..disks import claims as disk_claims
+from ..storage import claims as disk_claims
 from . import network
 from .limits import Machine, number
 from .machine import find

@@ -19,7 +19,7 @@ from ..common.runs import PartOfRun
 from ..common.turns import TakesTurns
 from ..common.untrusted_results import WithoutFacts
 from ..history.actions import Recorded
-from ..phases.context import Data
+from ..steps.context import Data
 from . import bundle
 from .launcher import BUNDLE, NOT_UNPACKED
 

@@ -16,7 +16,7 @@ from pathlib import Path
 
 _PLUGINS = Path(__file__).parents[2]
 # Only imported under TYPE_CHECKING
-TYPES = "module_utils.node.answer"
+TYPES = "module_utils.machine.answer"
 _OWN_IMPORT = re.compile(r"from (\.+)([\w.]*) import (\([^)]*\)|.*)")
 _TOP_IMPORT = re.compile(f"\n{_OWN_IMPORT.pattern}")
 _DOCUMENTATION = re.compile(

@@ -9,18 +9,17 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ...module_utils.operations import planned
-from ...module_utils.resources import batch
-from ...module_utils.resources.tracking.existing import module_of
+from ...module_utils.catalog import batch, planned
+from ...module_utils.catalog.tracking.existing import module_of
 from . import sources
 
 # They import every subject, so that Ansible ships them all for a direct call
-_REGISTRIES = ("module_utils.operations.planned", "module_utils.resources.shipped")
+_REGISTRIES = ("module_utils.catalog.planned", "module_utils.catalog.shipped")
 _HA = ("ha_group", "ha_resource", "ha_rule")
 _BATCHES = ("resources", "resources_info")
 _ONLY_FOR_CHANGES = (
     "ceph.osd.apply",
-    "core.history.recorder",
+    "history.recorder",
     "network.connectivity",
     "network.transaction",
     "resources.tracking.tasks",
@@ -45,7 +44,7 @@ def code(module: str, arguments: Mapping[str, Any]) -> dict[str, str]:
     if module in _BATCHES:
         roots += _files(arguments["config"])
     elif module == "planned_changes":
-        roots.append("module_utils.core.operation")
+        roots.append("module_utils.definitions.operation")
         for step in arguments["steps"]:
             roots += _files(step["modules"])
     else:
@@ -73,11 +72,11 @@ def _unused(module: str, arguments: Mapping[str, Any]) -> list[str]:
         ("resources.run", "resources.relations.prediction"): of_cluster or resources or tracking,
         ("resources.relations.cluster_state",): of_cluster,
         ("resources.exclusion",): batch.EXCLUDED in names or any(request.get("excluded") for request in tracking),
-        ("resources.tracking.run",): tracking,
+        ("catalog.tracking.run",): tracking,
         ("lease.turn",): arguments.get("wait"),
         ("ceph.osd.removal", "ceph.osd.neighbors"): "absent" in osd_states,
         ("ceph.osd.gathering",): "gathered" in osd_states,
-        ("disks.take_back", "ceph.osd.take_back"): takes_back,
+        ("storage.take_back", "ceph.osd.take_back"): takes_back,
     }
     unused = list(_ONLY_FOR_CHANGES)
     for files, is_needed in needs.items():

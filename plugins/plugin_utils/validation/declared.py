@@ -9,19 +9,19 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from ...module_utils.core.resource import Item, Resource
-from ...module_utils.guests.needs import Needs
-from ...module_utils.node.interfaces import terms
-from ...module_utils.resources.ceph.pools import CephPool
-from ...module_utils.resources.ha import placement
-from ...module_utils.resources.ha.objects import HaResource, HaRule
+from ...module_utils.ceph.resources.pools import CephPool
+from ...module_utils.definitions.resource import Item, Resource
+from ...module_utils.guest_config.needs import Needs
+from ...module_utils.ha import placement
+from ...module_utils.ha.objects import HaResource, HaRule
+from ...module_utils.interfaces import terms
 from ...module_utils.resources.relations.cluster_state import KnownGuest
-from ...module_utils.resources.storage import Storage
+from ...module_utils.storage.resources.storage import Storage
 from ...module_utils.view.fit import Obstacle, check_vlans, lacking_bridge
 from ...module_utils.view.replication import Job
 from ..backups import storages as backups
-from .inventory import Host, Inventory
-from .resources import readable
+from ..inventory.inventory import Host, Inventory
+from ..inventory.resources import readable
 
 # The types of the storages that Proxmox's installer creates
 _INSTALLED = {"local": "dir", "local-lvm": "lvmthin", "local-zfs": "zfspool", "local-btrfs": "btrfs"}

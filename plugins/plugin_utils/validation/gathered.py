@@ -12,11 +12,11 @@ from collections.abc import Mapping, Sequence
 from ansible import template
 from ansible.parsing.dataloader import DataLoader
 
-from ...module_utils.core.changes import place
 from ...module_utils.core.findings import Finding
+from ...module_utils.definitions.changes import place
 from ..gather.inventory_files import Draft
-from .resources import HELD
-from .rules.addresses import INTERFACES, LINKS
+from ..inventory.resources import HELD
+from ..network.rules.addresses import INTERFACES, LINKS
 from .validate import Source, validate
 
 _RESOURCES = {one.variable: one for one in HELD}

@@ -18,11 +18,11 @@ from ansible import constants
 from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils.core.findings import Finding
-from . import ini
-from .files import compose, directories, read_text
-from .lost_files import KNOWN, SPARE, has_ours
-from .raw import leaves
-from .values import SPECS
+from ..inventory import ini
+from ..inventory.files import compose, directories, read_text
+from ..inventory.lost_files import KNOWN, SPARE, has_ours
+from ..inventory.raw import leaves
+from ..inventory.values import SPECS
 
 Variables = Mapping[str, Mapping[str, Any]]
 _FOLDERS = ("group_vars", "host_vars")

@@ -17,11 +17,11 @@ from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils.core.findings import Finding
 from ..common import awx, project
+from ..inventory.files import compose, directories, read_text
+from ..inventory.inventory import unknown_variables
+from ..inventory.lost_files import KNOWN, is_of_another_inventory
+from ..inventory.values import SPECS, Values, without_secrets
 from . import pinning
-from .files import compose, directories, read_text
-from .inventory import unknown_variables
-from .lost_files import KNOWN, is_of_another_inventory
-from .values import SPECS, Values, without_secrets
 
 Variables = Mapping[str, Mapping[str, Any]]
 _OF_PLAY = "vars of the playbook"

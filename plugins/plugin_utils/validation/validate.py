@@ -15,53 +15,34 @@ from ansible.parsing.splitter import parse_kv
 
 from ...module_utils.core.findings import Finding, did_you_mean
 from ...module_utils.core.grouping import grouped
+from ..accept.rules import accept
+from ..access.rules import access
+from ..alerts.rules import alerts
+from ..backups.rules import backup, file_backups, sync_retention
+from ..ceph.rules import ceph, ceph_pools
+from ..certificates.rules import certificates
+from ..cluster.rules import cluster, corosync, transfer_networks
 from ..common import ip
 from ..common.findings import sentences
+from ..firewall.rules import firewall, traffic
+from ..guests.rules import guest_pools, guests
+from ..ha.rules import datacenter
+from ..hooks.rules import hooks
+from ..install.rules import install
+from ..inventory import design, lost_files, resources
+from ..inventory.files import ambiguous
+from ..inventory.inventory import Inventory, Reader, unknown_variables
+from ..inventory.specs import Specs
+from ..inventory.values import SPECS, Values
+from ..network.rules import addresses, mtus, networks
+from ..pbs.rules import backup_s3, servers
 from ..preflight.limits import Rules
-from . import design, lost_files, placement, resources, surroundings
-from .files import ambiguous
-from .inventory import Inventory, Reader, unknown_variables
-from .rules import (
-    absent,
-    accept,
-    access,
-    addresses,
-    alerts,
-    backup,
-    backup_s3,
-    ceph,
-    ceph_pools,
-    certificates,
-    cluster,
-    controller_files,
-    corosync,
-    datacenter,
-    disks,
-    file_backups,
-    firewall,
-    guest_pools,
-    guests,
-    hooks,
-    install,
-    mtus,
-    networks,
-    options,
-    order,
-    passwords,
-    relations,
-    restore,
-    sdn,
-    servers,
-    site,
-    sync_retention,
-    taken_vlans,
-    tracking,
-    traffic,
-    transfer_networks,
-    values,
-)
-from .specs import Specs
-from .values import SPECS, Values
+from ..restore.rules import restore
+from ..sdn.rules import sdn
+from ..security.rules import site
+from ..storage.rules import disks
+from . import placement, surroundings
+from .rules import absent, controller_files, options, order, passwords, relations, taken_vlans, tracking, values
 
 PREFIXES = ("pve_", "pbs_")
 SERVER = "pbs_server"

@@ -9,7 +9,7 @@ from collections.abc import Callable
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import machine
 
 
 class DirectCalls(TimedCalls):

@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ...node import commands
-from ...node.files import write
+from ...machine import commands
+from ...machine.files import write
 from .. import conf
 from ..connection import Ceph
 from ..node import CHOWN

@@ -14,11 +14,11 @@ from typing import Any
 
 from ...api.client import Client
 from ...core.errors import CliError, ConnectionLost, ProxmoxError, TaskError
-from ...core.history import recording
 from ...core.reader import require_reader
 from ...core.wait import Deadline
-from ...node import commands
-from ...node.hardware.disks import current_name
+from ...hardware.disks import current_name
+from ...history import recording
+from ...machine import commands
 from ..connection import Ceph, CephError
 from ..health import CephWait
 from ..osd_map import Osd, OsdMap

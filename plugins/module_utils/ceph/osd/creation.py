@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 from collections.abc import Collection, Iterator, Sequence
 
-from ...core.mismatches import Mismatch
+from ...definitions.mismatches import Mismatch
 from ..osd_map import Osd
 from . import crush, leftovers
 from .default_sizes import DefaultSizes

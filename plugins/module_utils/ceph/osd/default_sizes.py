@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from functools import cached_property
 
-from ...node.machine import Machine
+from ...machine.machine import Machine
 from .. import conf
 from ..connection import Ceph
 from .disks import Disk

@@ -17,9 +17,9 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ...core.formats import Format
-from ...node.files import write
-from ...node.hardware import sysfs
-from ...node.machine import MARKS, Machine
+from ...hardware import sysfs
+from ...machine.files import write
+from ...machine.machine import MARKS, Machine
 from ..daemon_states import RUNNING
 from ..osd_map import Osd, OsdMap
 from .disks import GROUP, VOLUME, Disk, Disks, Label

@@ -17,12 +17,12 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ...core.errors import CliError, NotInstalled, Timeout
-from ...node import commands
-from ...node.hardware import bluestore, sysfs
-from ...node.hardware import disks as hardware
-from ...node.hardware.devices import Devices
-from ...node.hardware.disk_names import meant_by
-from ...node.machine import Machine
+from ...hardware import bluestore, sysfs
+from ...hardware import disks as hardware
+from ...hardware.devices import Devices
+from ...hardware.disk_names import meant_by
+from ...machine import commands
+from ...machine.machine import Machine
 
 # Names that prepare.py and PVE/API2/Ceph/OSD.pm give to volumes; only a block volume has the UUID of the OSD itself
 VOLUME = re.compile(r"osd-(block|db|wal)-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})")

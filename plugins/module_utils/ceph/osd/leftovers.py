@@ -15,8 +15,8 @@ import gzip
 import zlib
 from collections.abc import Collection, Sequence
 
-from ...node.hardware.sysfs import names
-from ...node.machine import Machine
+from ...hardware.sysfs import names
+from ...machine.machine import Machine
 from ..connection import Ceph, CephError
 from ..osd_map import Osd
 from .disk_safety import DiskSafety, only_osd_parts

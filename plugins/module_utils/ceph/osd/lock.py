@@ -13,9 +13,9 @@ from typing import Any
 from ...api.client import Client
 from ...api.product import ACTIVE_TASKS
 from ...core.wait import Deadline
-from ...node.files import try_lock
-from ...node.hardware.sysfs import names
-from ...node.machine import Machine, Unreadable
+from ...hardware.sysfs import names
+from ...machine.files import try_lock
+from ...machine.machine import Machine, Unreadable
 
 LOCK = "/run/baremetal-proxmox-ceph-osd.lock"
 TASKS = ("cephcreateosd", "cephdestroyosd", "wipedisk")

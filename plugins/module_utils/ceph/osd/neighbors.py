@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ...api.client import Client
 from ...api.connection import Api
-from ...node.machine import Machine
+from ...machine.machine import Machine
 from ...view.cluster import ClusterView
 
 

@@ -11,8 +11,9 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ...core import identifiers, mismatches
+from ...core import identifiers
 from ...core.findings import Finding, expected
+from ...definitions import mismatches
 
 GIB = 1 << 30
 # as in PVE/API2/Ceph/OSD.pm

@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING, Any
 
 from ...api.client import Client
 from ...core.errors import ApiError, InputError, ProxmoxError, TaskError
-from ...core.mismatches import Mismatch, report_mismatches
 from ...core.wait import Deadline
+from ...definitions.mismatches import Mismatch, report_mismatches
+from ...hardware.devices import Devices
 from ...lease.lock import held
-from ...node.hardware.devices import Devices
-from ...node.machine import Machine, require_root
+from ...machine.machine import Machine, require_root
 from ..connection import Ceph, NotAvailable
 from ..health import CephWait
 from ..osd_map import Osd, OsdMap
@@ -30,7 +30,7 @@ from .options import OsdEntry
 from .steps import Configure, Create, OsdPlan, OsdStep
 
 if TYPE_CHECKING:
-    from ...core.options import Options
+    from ...definitions.running_module import RunningModule
     from .apply import Applier
 
 # The monitors did not answer Proxmox (PVE/RADOS.pm, librados): an election, or they have just started
@@ -42,7 +42,7 @@ class OsdRun:
     """One run on one node. C(ceph) is None where there is no Ceph to ask yet."""
 
     def __init__(
-        self, module: Options, client: Client, ceph: Ceph | None, machine: Machine, devices: Devices | None = None
+        self, module: RunningModule, client: Client, ceph: Ceph | None, machine: Machine, devices: Devices | None = None
     ) -> None:
         self.module = module
         self.params = module.params
@@ -273,14 +273,14 @@ def _osd(osd: Osd, disk: Disk | None) -> dict[str, Any]:
     }
 
 
-def local(module: Options) -> OsdRun:
+def local(module: RunningModule) -> OsdRun:
     """This node."""
     require_root()
     ceph = Ceph.from_module(module)
     return OsdRun(module, Client.local(reads=module.check_mode), ceph, Machine())
 
 
-def converge(module: Options, connect: Callable[[Any], OsdRun] = local) -> dict[str, Any]:
+def converge(module: RunningModule, connect: Callable[[Any], OsdRun] = local) -> dict[str, Any]:
     """The module C(ceph_osd)."""
     with contextlib.closing(connect(module)) as osds:
         return osds.result()

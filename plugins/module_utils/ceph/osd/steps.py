@@ -12,7 +12,7 @@ from typing import Any, ClassVar
 
 from ...core import wording
 from ...core.effects import DESTROYS, MOVES_DATA
-from ...core.mismatches import Mismatch
+from ...definitions.mismatches import Mismatch
 from ..osd_map import Osd
 from .disk_safety import DiskSafety
 from .disks import Disk

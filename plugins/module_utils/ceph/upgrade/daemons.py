@@ -9,12 +9,12 @@ from __future__ import annotations
 import errno
 from collections.abc import Callable, Collection, Sequence
 
+from ...apt import ceph_releases as releases
+from ...apt.ceph_record import Record
 from ...core.findings import listed
 from ...core.reader import require_reader
 from ...core.wait import Deadline
-from ...node import ceph_releases as releases
-from ...node.ceph_record import Record
-from ...node.machine import Machine
+from ...machine.machine import Machine
 from ..connection import Ceph, CephError
 from ..daemon_states import RUNNING
 from ..health import CephWait, checks, counts

@@ -9,15 +9,15 @@ from __future__ import annotations
 import os
 import re
 
+from ...apt import ceph_keys
+from ...apt import ceph_releases as releases
+from ...apt.packages import INSTALL_ALONE, Apt
 from ...core.errors import ProxmoxError
 from ...core.findings import listed
 from ...core.reader import require_reader
 from ...core.wait import Deadline
-from ...node import ceph_keys
-from ...node import ceph_releases as releases
-from ...node.commands import SYSTEMCTL, Command
-from ...node.machine import Machine
-from ...node.packages import INSTALL_ALONE, Apt
+from ...machine.commands import SYSTEMCTL, Command
+from ...machine.machine import Machine
 
 SOURCES = Command(
     ("dpkg-query", "--show", "--showformat", "${source:Package}\t${Package}\t${Version}\t${db:Status-Status}\n")

@@ -15,16 +15,16 @@ from typing import TYPE_CHECKING, Any
 
 from ...api.client import Client, local_session
 from ...api.connection import Api
+from ...apt import ceph_record
+from ...apt import ceph_releases as releases
+from ...apt.ceph_record import Record
+from ...apt.packages import Apt
 from ...core.effects import Change, Declared
 from ...core.errors import InputError, Refused
 from ...core.findings import Finding, listed
 from ...core.wait import Deadline
 from ...lease.lock import held
-from ...node import ceph_record
-from ...node import ceph_releases as releases
-from ...node.ceph_record import Record
-from ...node.machine import Machine, require_root
-from ...node.packages import Apt
+from ...machine.machine import Machine, require_root
 from ...view.cluster import ClusterView
 from ..connection import Ceph, NotAvailable
 from ..health import key_advice

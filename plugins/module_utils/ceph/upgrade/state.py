@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 
-from ...node import ceph_releases as releases
+from ...apt import ceph_releases as releases
 from ..connection import Ceph
 from ..mgr_mds import Manager, MetadataServer
 

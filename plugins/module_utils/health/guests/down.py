@@ -12,8 +12,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...core.errors import ProxmoxError
-from ...guests.guest import Guest
-from ...guests.values import get_switch
+from ...guest_config.guest import Guest
+from ...guest_config.values import get_switch
 from ...lease import losses
 from ...view.cluster import ClusterView
 from ..rows.guests import Down

@@ -15,9 +15,9 @@ from ...api.connection import Api
 from ...cluster.membership import parse_json
 from ...core.errors import ProxmoxError
 from ...core.grouping import Sentence, lines
-from ...guests.guest import KINDS, VM
-from ...node.commands import Cli, Command
-from ...node.machine import Machine
+from ...guest_config.guest import KINDS, VM
+from ...machine.commands import Cli, Command
+from ...machine.machine import Machine
 from ...view.cluster import ClusterView
 
 FILE = "/etc/ssh/ssh_host_ed25519_key.pub"

@@ -10,10 +10,10 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from ...guests.devices import has_pci_address
-from ...guests.guest import Guest
-from ...guests.needs import Needs
-from ...guests.storages import Storage
+from ...guest_config.devices import has_pci_address
+from ...guest_config.guest import Guest
+from ...guest_config.needs import Needs
+from ...guest_config.storages import Storage
 from ..rows.guests import Lack, StaleMapping
 from .survey import Survey
 

@@ -10,9 +10,9 @@ import re
 from collections.abc import Iterator
 from functools import cached_property
 
-from ...guests.guest import CONTAINER, VM, Guest
-from ...guests.storages import Storage
-from ...guests.volume_id import VolumeId
+from ...guest_config.guest import CONTAINER, VM, Guest
+from ...guest_config.storages import Storage
+from ...guest_config.volume_id import VolumeId
 from ..rows.volumes import Orphans
 from .survey import Survey
 from .volumes import Contents, split_volume

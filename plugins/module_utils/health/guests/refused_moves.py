@@ -12,8 +12,8 @@ from __future__ import annotations
 from collections import Counter
 
 from ...cluster.membership import parse_json
-from ...guests.guest import Guest
-from ...node.commands import Command, value
+from ...guest_config.guest import Guest
+from ...machine.commands import Command, value
 from .survey import Survey
 
 _MOVING = ("migrate", "relocate")

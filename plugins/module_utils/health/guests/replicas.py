@@ -11,10 +11,10 @@ from collections.abc import Callable, Iterator
 from functools import cache, partial
 
 from ...core.errors import ProxmoxError
-from ...guests import storage_types
-from ...guests.guest import Guest
-from ...guests.values import get_number
-from ...guests.volume_id import VolumeId
+from ...guest_config import storage_types
+from ...guest_config.guest import Guest
+from ...guest_config.values import get_number
+from ...guest_config.volume_id import VolumeId
 from ...lease import losses
 from ...view.replication import Job
 from ..check import DAY

@@ -11,9 +11,9 @@ import stat
 from collections.abc import Iterator
 
 from ...core.timed_calls import TimedCalls
-from ...guests.needs import Needs
-from ...guests.values import split_keys
-from ...node import hangs
+from ...guest_config.needs import Needs
+from ...guest_config.values import split_keys
+from ...machine import hangs
 from ..rows.volumes import LostSnippet
 from .survey import Survey
 from .volumes import is_being_changed

@@ -10,8 +10,8 @@ import time
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
-from ...guests.guest import CONTAINER, KINDS, VM, Guest
-from ...guests.values import get_switch
+from ...guest_config.guest import CONTAINER, KINDS, VM, Guest
+from ...guest_config.values import get_switch
 from ...view.tasks import Task
 from ..rows.guests import FULL_ROOT_PERCENT, HALTS, Failing, FullRoot, Lack, Locked, Paused, Stop, Stopped
 from ..rows.storages import RELIEF_PERCENT

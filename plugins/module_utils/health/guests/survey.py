@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from functools import cached_property
 
-from ...guests.guest import Guest
+from ...guest_config.guest import Guest
 from ...view.tasks import Task
 from .. import capacity, mounts
 from ..sources.probe import Probe

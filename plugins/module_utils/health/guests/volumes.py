@@ -15,11 +15,11 @@ from pathlib import Path
 
 from ...core.errors import ProxmoxError
 from ...core.timed_calls import TimedCalls
-from ...guests.devices import Disk
-from ...guests.guest import CONTAINER, VM, Guest
-from ...guests.storages import Storage
-from ...guests.volume_id import VolumeId
-from ...node import hangs
+from ...guest_config.devices import Disk
+from ...guest_config.guest import CONTAINER, VM, Guest
+from ...guest_config.storages import Storage
+from ...guest_config.volume_id import VolumeId
+from ...machine import hangs
 from ..rows.machine import Unread
 from ..rows.volumes import Lost, LostMedium
 from .needs import describe_storage

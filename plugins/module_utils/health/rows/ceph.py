@@ -15,7 +15,7 @@ from ...ceph.health import counts, is_advisory
 from ..check import NEEDS_INVENTORY, Consumer, Context, Fault, Faults, Quiet, Rows, Severity, typed
 
 if TYPE_CHECKING:
-    from ...node.answer import CephInfo, DaemonKind
+    from ...machine.answer import CephInfo, DaemonKind
 
 ROWS = Rows()
 # The health checks that a node, an OSD or a monitor causes for as long as it is away

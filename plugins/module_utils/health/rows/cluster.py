@@ -10,13 +10,13 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from ...core.lost_node import advice
+from ...lease import shutdown_record
+from ...lease.lost_node import advice
 from ...network import transfers
-from ...node import shutdown_record
 from ..check import NEEDS_INVENTORY, OFTEN, SELDOM, Consumer, Context, Fault, Faults, Quiet, Rows, Severity
 
 if TYPE_CHECKING:
-    from ...node.answer import ClusterInfo
+    from ...machine.answer import ClusterInfo
 
 ROWS = Rows()
 # With more, a new membership may come too late for HA's watchdog (pve-docs, pvecm.adoc, "Changing the Token Coefficient")

@@ -10,12 +10,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from ...core.mismatches import Mismatch
+from ...definitions.mismatches import Mismatch
 from ..check import OFTEN, SELDOM, Consumer, Context, Fault, Faults, Quiet, Rows, Severity, Unknown, typed
 from .storages import RELIEF_PERCENT
 
 if TYPE_CHECKING:
-    from ...node.answer import NodeInfo
+    from ...machine.answer import NodeInfo
 
 ROWS = Rows()
 MISMATCH = "mismatch"
@@ -32,7 +32,7 @@ class FileSystem:
 
 @dataclass
 class Disk:
-    """C(damage): what node/hardware/smart.py has found. C(silent): it has no SMART data, or sleeps."""
+    """C(damage): what hardware/smart.py has found. C(silent): it has no SMART data, or sleeps."""
 
     path: str
     failing: bool = False

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from ..check import NEEDS_INVENTORY, Context, Fault, Faults, Quiet, Rows, Severity, typed
 
 if TYPE_CHECKING:
-    from ...node.answer import NodeInfo
+    from ...machine.answer import NodeInfo
 
 ROWS = Rows()
 UNITS = {"lrm": "pve-ha-lrm", "master": "pve-ha-crm"}

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ...node import networking
+from ...interfaces import networking
 from ..check import DAY, OFTEN, SELDOM, Consumer, Context, Fault, Faults, Quiet, Rows, Severity
 
 ROWS = Rows()

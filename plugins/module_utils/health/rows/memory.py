@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ...core.findings import listed
-from ...node.memory import HOST, KILL_HOURS
 from ..check import OFTEN, Context, Fault, Faults, Rows, Severity
+from ..memory import HOST, KILL_HOURS
 
 ROWS = Rows()
 _STALLED_PERCENT = 10

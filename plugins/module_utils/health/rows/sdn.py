@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ...sdn.readings import BgpSession, Bridge, DhcpServer, Router, Tunnel
+from ...network.sdn.readings import BgpSession, Bridge, DhcpServer, Router, Tunnel
 from ..check import OFTEN, Context, Fault, Faults, Quiet, Rows, Severity
 
 ROWS = Rows()

@@ -9,14 +9,14 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
-from ...node.machine import Machine
+from ...machine.machine import Machine
 from ..check import Data
 from . import guests, inactive, machine, node
 from .probe import Probe
 from .source import Machines, Source
 
 if TYPE_CHECKING:
-    from ...node.answer import NodeInfo, ReadingInfo
+    from ...machine.answer import NodeInfo, ReadingInfo
 
 # Volumes come last, because a storage may keep them waiting
 SOURCES: tuple[Source, ...] = (*machine.SOURCES, *node.SOURCES, *guests.SOURCES)

@@ -9,8 +9,7 @@ from __future__ import annotations
 from functools import lru_cache
 
 from ...lease import losses
-from ...node.machine import NotMounted
-from ...node.running_guests import list_stray_guests
+from ...machine.machine import NotMounted
 from ..guests import down, needs, orphans, replicas, snippets, states, volumes
 from ..guests.survey import Survey
 from ..rows.guests import (
@@ -28,6 +27,7 @@ from ..rows.guests import (
 )
 from ..rows.replicas import MissingReplica, StaleReplica
 from ..rows.volumes import Lost, LostMedium, LostSnippet, Orphans
+from ..running_guests import list_stray_guests
 from .probe import Blocked, Probe
 from .source import Machines, Readings, Sources
 

@@ -17,7 +17,7 @@ from ..rows.storages import inactive
 from .probe import Blocked, Probe
 
 if TYPE_CHECKING:
-    from ...node.answer import StorageInfo
+    from ...machine.answer import StorageInfo
 
 # For all storages together
 SECONDS = 15.0

@@ -11,10 +11,11 @@ from functools import partial
 from typing import TYPE_CHECKING, cast
 
 from ...api import disk_health
+from ...apt import dpkg_state
 from ...core.errors import ProxmoxError
-from ...node import dpkg_state, memory, networking, notify_worker
-from ...node.hardware import bonds as kernel_bonds
-from .. import boot_disks, server_pools, tokens
+from ...hardware import bonds as kernel_bonds
+from ...interfaces import networking
+from .. import boot_disks, memory, notify_worker, server_pools, tokens
 from ..check import Data, typed
 from ..rows import disks
 from ..rows.access import TokenExpiry
@@ -24,7 +25,7 @@ from .probe import Blocked, Probe
 from .source import Machines, Readings, Sources
 
 if TYPE_CHECKING:
-    from ...node.answer import BondInfo, FileSystemInfo, NodeInfo, ThinPoolInfo, ZfsPoolInfo
+    from ...machine.answer import BondInfo, FileSystemInfo, NodeInfo, ThinPoolInfo, ZfsPoolInfo
 
 SOURCES = Sources()
 

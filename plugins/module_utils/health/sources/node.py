@@ -13,15 +13,14 @@ from typing import TYPE_CHECKING, cast
 from ...cluster import corosync
 from ...cluster.membership import LOCAL_CONF, parse_json, parse_members
 from ...core.errors import ProxmoxError
+from ...hardware import nics as cards
 from ...lease import losses
+from ...machine import machine as system
 from ...network import transfers
-from ...node import host_keys
-from ...node import machine as system
-from ...node.hardware import nics as cards
-from ...sdn import readings as sdn_readings
-from ...sdn import runtime as sdn_runtime
+from ...network.sdn import readings as sdn_readings
+from ...network.sdn import runtime as sdn_runtime
+from .. import host_keys, tokens
 from .. import mounts as storage_mounts
-from .. import tokens
 from ..check import typed
 from ..rows.access import TokenExpiry
 from ..rows.cluster import MembershipTime, OwnAddress, TransferNetwork
@@ -32,7 +31,7 @@ from .probe import Blocked, Probe
 from .source import Machines, Readings, Sources
 
 if TYPE_CHECKING:
-    from ...node.answer import ApiInfo, NodeInfo
+    from ...machine.answer import ApiInfo, NodeInfo
 
 SOURCES = Sources()
 

@@ -17,12 +17,12 @@ from ...api.product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT, Product
 from ...cluster import corosync
 from ...cluster.membership import parse_json
 from ...core.errors import ProxmoxError
-from ...node.machine import Machine
+from ...machine.machine import Machine
 from ...view.cluster import ClusterView
 from ..check import Data
 
 if TYPE_CHECKING:
-    from ...node.answer import NodeInfo, StorageInfo
+    from ...machine.answer import NodeInfo, StorageInfo
 
 CALL_SECONDS = 30.0
 

@@ -16,7 +16,7 @@ from ..rows.machine import Unread
 from .probe import Blocked, Probe
 
 if TYPE_CHECKING:
-    from ...node.answer import NodeInfo, ReadingInfo
+    from ...machine.answer import NodeInfo, ReadingInfo
 
 Readings = Iterator[Any]
 Collector = Callable[[Probe], Readings]

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, Union
 
 from ...core.findings import Finding
-from ...node.interfaces import terms
+from ...interfaces import terms
 
 # not with `|`: the pylint of ansible-test takes that for an operation
 Interface = Union[ipaddress.IPv4Interface, ipaddress.IPv6Interface]  # noqa: UP007

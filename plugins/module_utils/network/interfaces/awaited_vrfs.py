@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ...node.interfaces import terms
+from ...interfaces import terms
 
 Entry = dict[str, Any]
 # The hooks may name the VRF, or depend on the addresses

@@ -17,7 +17,7 @@ from typing import Any
 
 from ...core.findings import Finding, Invalid, did_you_mean
 from ...core.parsers import read_mac
-from ...node.interfaces import terms
+from ...interfaces import terms
 from . import address_checks, mtu
 
 MTU = range(1280, 65521)

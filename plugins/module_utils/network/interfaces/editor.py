@@ -10,7 +10,7 @@ import dataclasses
 import re
 from collections.abc import Collection, Mapping
 
-from ...node.interfaces.file import Document, Interface, logical_lines, parse
+from ...interfaces.file import Document, Interface, logical_lines, parse
 from .interface import FIELDS, HOOKS, from_stanzas, route_of, same
 from .writer import Item, route_command, write_interface
 

@@ -17,8 +17,8 @@ from collections.abc import Collection, Mapping
 from typing import Any
 
 from ...core.parsers import read_mac
-from ...node.interfaces import terms
-from ...node.interfaces.file import Interface, Stanza, kind_of
+from ...interfaces import terms
+from ...interfaces.file import Interface, Stanza, kind_of
 
 # PVE::Network::Interfaces, simple_options without those in FIELDS
 EXTRA = (

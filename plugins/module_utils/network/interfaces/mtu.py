@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ...node.interfaces import terms
+from ...interfaces import terms
 
 Interface = Mapping[str, Any]
 DEFAULT = 1500

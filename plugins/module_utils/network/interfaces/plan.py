@@ -12,8 +12,8 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ...core.findings import Finding
-from ...node.interfaces import terms
-from ...node.interfaces.file import SOURCE, Document, Line, compose, has_own_order, has_source, parse
+from ...interfaces import terms
+from ...interfaces.file import SOURCE, Document, Line, compose, has_own_order, has_source, parse
 from .checks import TEMPLATE_TAG, check_interfaces
 from .editor import edit_file, edit_interface
 from .interface import from_stanzas, normalize, of_family, public_item, route_of, same

@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ...core.findings import Finding, listed
-from ...node.interfaces import stack, terms
+from ...interfaces import stack, terms
 
 Item = Mapping[str, Any]
 

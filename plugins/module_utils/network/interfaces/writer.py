@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ...node.interfaces.file import Interface, Stanza
+from ...interfaces.file import Interface, Stanza
 from .interface import hwaddress_in, of_family
 
 Item = Mapping[str, Any]

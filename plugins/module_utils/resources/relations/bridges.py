@@ -11,10 +11,10 @@ import json
 import re
 from functools import lru_cache
 
-from ...cluster.member_commands import run_on_member
 from ...core.errors import ProxmoxError
-from ...guests.values import get_table
-from ...node.commands import IP_ADDRESS
+from ...guest_config.values import get_table
+from ...machine.commands import IP_ADDRESS
+from ...machine.member_commands import run_on_member
 from ...view.answers import Row
 from ...view.cluster import ClusterView
 

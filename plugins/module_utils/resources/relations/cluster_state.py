@@ -14,11 +14,11 @@ from typing import Any, NamedTuple, Protocol, TypeVar
 
 from ...api.connection import Api
 from ...core.errors import ApiError, ProxmoxError
-from ...core.resource import Item, Resource
-from ...guests.config import Section
-from ...guests.guest import VM
-from ...guests.needs import Needs
-from ...guests.options import parse_options
+from ...definitions.resource import Item, Resource
+from ...guest_config.config import Section
+from ...guest_config.guest import VM
+from ...guest_config.needs import Needs
+from ...guest_config.options import parse_options
 from ...view.cluster import ClusterView
 from ...view.fit import CHECKS, Obstacle, list_obstacles
 from ...view.replication import Job

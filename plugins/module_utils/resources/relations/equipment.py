@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ...guests.config import Section
-from ...guests.devices import CLOUD_INIT_VOLUME, Nic
-from ...guests.guest import Guest, GuestKind
-from ...guests.needs import Needs
-from ...guests.options import GuestOptions
+from ...guest_config.config import Section
+from ...guest_config.devices import CLOUD_INIT_VOLUME, Nic
+from ...guest_config.guest import Guest, GuestKind
+from ...guest_config.needs import Needs
+from ...guest_config.options import GuestOptions
 
 
 @dataclass(frozen=True)

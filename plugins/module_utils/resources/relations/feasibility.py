@@ -14,12 +14,11 @@ from dataclasses import replace
 
 from ...core import awaited
 from ...core.findings import Finding, did_you_mean, listed
-from ...guests.guest import VM
-from ...guests.storages import INACTIVE_HINT
+from ...guest_config.guest import VM
+from ...guest_config.storages import INACTIVE_HINT
 from ...view.cluster import ClusterView
 from ...view.fit import Obstacle, list_obstacles
-from ..replication import eligibility
-from . import bridges
+from . import bridges, eligibility
 from .picture import Picture
 from .space import check_space, describe_space
 

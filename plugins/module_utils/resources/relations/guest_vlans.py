@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from ...core.findings import Finding, listed
-from ...core.resource import Item
-from ...node.interfaces import vlans
+from ...definitions.resource import Item
+from ...interfaces import vlans
 from .cluster_state import State, find_equipment
 
 

@@ -14,8 +14,8 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ...api.connection import Api
-from ...core.changes import Change
 from ...core.findings import Finding
+from ...definitions.changes import Change
 
 # A forecast over several years takes up to a second
 _MOST_FORECASTS = 3

@@ -14,11 +14,11 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from ...core.parsers import read_bytes
-from ...guests.config import Section
-from ...guests.devices import Disk
-from ...guests.guest import Guest
-from ...guests.needs import Needs
-from ...guests.volume_id import VolumeId
+from ...guest_config.config import Section
+from ...guest_config.devices import Disk
+from ...guest_config.guest import Guest
+from ...guest_config.needs import Needs
+from ...guest_config.volume_id import VolumeId
 from .equipment import Equipment
 
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 
 from ...api.connection import Api
-from ...core.changes import Change, Present, Wanted, outcome, read_present
-from ...core.plan import Planner
-from ...core.resource import Item, Resource
+from ...definitions.changes import Change, Present, Wanted, outcome, read_present
+from ...definitions.plan import Planner
+from ...definitions.resource import Item, Resource
 
 
 def read_items(api: Api, resource: Resource) -> dict[str, Item]:

@@ -12,10 +12,10 @@ from dataclasses import replace
 from ...core import awaited
 from ...core.findings import Finding
 from ...core.parsers import MIB
-from ...guests.devices import find_storage
-from ...guests.guest import Guest
-from ...guests.needs import Needs
-from ...guests.volume_id import VolumeId, name_of
+from ...guest_config.devices import find_storage
+from ...guest_config.guest import Guest
+from ...guest_config.needs import Needs
+from ...guest_config.volume_id import VolumeId, name_of
 from ...view.cluster import ClusterView
 from ...view.fit import CHECKS, Obstacle, list_obstacles, take_space
 from .picture import Allocation

@@ -15,11 +15,11 @@ from typing import Any, Protocol
 
 from ...api.connection import Api
 from ...api.product import BACKUP_SERVER
-from ...core.changes import Wanted
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding
 from ...core.grouping import collecting
-from ...core.resource import Item, Resource
+from ...definitions.changes import Wanted
+from ...definitions.resource import Item, Resource
 from ..cluster import Guest
 
 

@@ -20,12 +20,12 @@ from typing import Any
 from urllib.parse import quote
 
 from ...api.connection import Api
-from ...core.changes import Change, Present
 from ...core.errors import ProxmoxError
 from ...core.grouping import some
-from ...core.resource import Field, Resource
-from ...node.machine import MARKS, Machine
-from ..guests.records import Records
+from ...definitions.changes import Change, Present
+from ...definitions.resource import Field, Resource
+from ...machine.machine import MARKS, Machine
+from ..records import Records
 
 # Several times the cost of the SHA-256 crypt hashes that Proxmox keeps in the same directory
 _ROUNDS = 50_000

@@ -10,7 +10,7 @@ import base64
 import json
 import re
 
-from ...node.machine import Machine
+from ...machine.machine import Machine
 from .applied import Place, Read, Row
 
 

@@ -11,8 +11,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Protocol, cast, runtime_checkable
 
-from ...core.changes import Present, Wanted
-from ...core.resource import Item, OrderedList, Resource
+from ...definitions.changes import Present, Wanted
+from ...definitions.resource import Item, OrderedList, Resource
 from .grants import FEATURE, GUEST_FIREWALL, RULE_LISTS, USERS, Grant
 
 

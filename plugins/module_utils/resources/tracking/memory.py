@@ -14,9 +14,9 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import replace
 
-from ...core.changes import Present, Wanted
 from ...core.grouping import collecting, some
-from ...core.resource import Item, Resource
+from ...definitions.changes import Present, Wanted
+from ...definitions.resource import Item, Resource
 from ..member_lists import MemberList
 from .lineage import Lineage, describe_remedy
 from .record import Members, Objects, Record, label_members, label_objects, mark

@@ -17,8 +17,8 @@ from typing import Any
 
 from ...core.errors import InputError, ProxmoxError
 from ...core.formats import Format
-from ...node.files import write
-from ...node.machine import MARKS, Machine
+from ...machine.files import write
+from ...machine.machine import MARKS, Machine
 from .edits import Digests, Edit
 from .grants import Grant, Holder, Packed, pack, unpack
 from .revisions import Revision

@@ -12,12 +12,12 @@ from typing import Any
 
 from ...api.connection import Api
 from ...core.errors import ProxmoxError
-from ...core.options import Options
+from ...definitions.running_module import RunningModule
 from .memory import Memory
 from .record import TASKS, Record, Shelf, find_directory
 
 
-def run_task(runner: Any, module: Options, api: Api, wanted: Any) -> Any:
+def run_task(runner: Any, module: RunningModule, api: Api, wanted: Any) -> Any:
     """Return the result of one resource module. C(runner): its C(ResourceModule)."""
     if not runner.needs_record(wanted):
         return runner.result(module, api, wanted)
@@ -26,7 +26,7 @@ def run_task(runner: Any, module: Options, api: Api, wanted: Any) -> Any:
 
 
 @contextmanager
-def remembering_members(module: Options) -> Iterator[Memory | None]:
+def remembering_members(module: RunningModule) -> Iterator[Memory | None]:
     """Yield None where no record can be kept. A failure to read or write it is only a warning."""
     if module.params.get("api_host"):
         yield None

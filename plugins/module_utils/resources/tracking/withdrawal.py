@@ -13,10 +13,10 @@ import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from ...core.changes import Present, Wanted
 from ...core.findings import Finding
 from ...core.grouping import some
-from ...core.resource import Item, Resource
+from ...definitions.changes import Present, Wanted
+from ...definitions.resource import Item, Resource
 from .grants import GUEST_FIREWALL, RULE_LISTS, SSH_KEY, USERS, Grant, Holder, Inputs, pack, unpack
 from .in_force import Deriving, describe_removal, end_grants, find_in_force
 from .lineage import Lineage, describe_remedy

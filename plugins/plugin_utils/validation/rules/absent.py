@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....module_utils.access.pools import Pool
 from ....module_utils.core.findings import Finding
-from ....module_utils.core.resource import Resource
-from ....module_utils.resources.access.pools import Pool
-from ....module_utils.resources.pbs.access import User
-from ....module_utils.resources.pbs.datastores import Datastore
-from ....module_utils.resources.storage import Storage
-from ..inventory import Host, Inventory
-from ..presence import PLACEMENT
-from ..resources import COMMON, needs_absent
+from ....module_utils.definitions.resource import Resource
+from ....module_utils.pbs.resources.access import User
+from ....module_utils.pbs.resources.datastores import Datastore
+from ....module_utils.storage.resources.storage import Storage
+from ...inventory.inventory import Host, Inventory
+from ...inventory.presence import PLACEMENT
+from ...inventory.resources import COMMON, needs_absent
 
 # The variable, the key of its items, the text in front of the name, and what it names.
 # Proxmox removes the ACL entries of a pool, storage or datastore with it.

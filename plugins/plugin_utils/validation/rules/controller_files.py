@@ -16,9 +16,9 @@ from functools import partial
 
 from ....module_utils.core import installed, lasting
 from ....module_utils.core.findings import Finding, Invalid
-from ...report import archive
-from ..inventory import Inventory, Memory
-from ..raw import survey
+from ...health.report import archive
+from ...inventory.inventory import Inventory, Memory
+from ...inventory.raw import survey
 
 Variables = Mapping[str, object]
 

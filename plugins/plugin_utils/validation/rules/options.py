@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from ....module_utils.catalog.variables import CHECKED
 from ....module_utils.core.findings import Finding
-from ....module_utils.core.option import options_of, read_value
-from ....module_utils.operations.variables import CHECKED
-from ..inventory import Inventory
-from ..values import SPECS
+from ....module_utils.definitions.option import options_of, read_value
+from ...inventory.inventory import Inventory
+from ...inventory.values import SPECS
 
 _DECLARED = {variable: one for kind in CHECKED for one in options_of(kind).values() for variable in one.variables}
 # In the order of the reference

@@ -12,12 +12,12 @@ from functools import partial
 from itertools import combinations
 
 from ....module_utils.core.findings import Finding, Invalid, missing
-from ....module_utils.core.kinds import TAGS
+from ....module_utils.definitions.kinds import TAGS
 from ...common.awx import in_stable_order
 from ...common.findings import listed
+from ...guests.rules import guests
 from ...guests.site import EVERY, Site
-from ..inventory import Host, Inventory
-from . import guests
+from ...inventory.inventory import Host, Inventory
 
 FIRST = "pve_cluster_first_node"
 _STORAGES, _UPGRADE = "pve_guest_storages", "pve_upgrade_guests"

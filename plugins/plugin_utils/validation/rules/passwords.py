@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....module_utils.core.findings import Finding
-from ..inventory import Inventory
+from ...inventory.inventory import Inventory
 
 _VARIABLES = ("pve_cluster_root_password", "pve_install_root_password", "pve_install_bmc_password")
 

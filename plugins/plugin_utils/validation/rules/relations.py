@@ -9,21 +9,21 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
+from ....module_utils.backups.jobs import BackupJob
 from ....module_utils.core.findings import Finding
-from ....module_utils.core.resource import Item
-from ....module_utils.node.interfaces import terms
-from ....module_utils.resources.jobs import BackupJob
-from ....module_utils.resources.pbs.jobs import PruneJob
+from ....module_utils.definitions.resource import Item
+from ....module_utils.interfaces import terms
+from ....module_utils.pbs.resources.jobs import PruneJob
 from ....module_utils.resources.relations import guest_vlans, losses
-from ....module_utils.resources.sdn.objects import Vnet, Zone
-from ....module_utils.resources.storage import Storage
+from ....module_utils.sdn.objects import Vnet, Zone
+from ....module_utils.storage.resources.storage import Storage
 from ...backups import conflicts
+from ...backups.rules.sync_retention import as_server
 from ...guests import ha_states
+from ...guests.rules import guests
+from ...inventory.inventory import Host, Inventory
+from ...inventory.resources import HELD, readable
 from ..declared import DeclaredState
-from ..inventory import Host, Inventory
-from ..resources import HELD, readable
-from . import guests
-from .sync_retention import as_server
 
 
 def of_cluster(inventory: Inventory) -> Iterator[Finding]:

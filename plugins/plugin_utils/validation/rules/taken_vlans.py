@@ -10,14 +10,15 @@ from collections.abc import Iterator, Mapping
 
 from ....module_utils.core.findings import Finding
 from ....module_utils.core.grouping import some
-from ....module_utils.node.interfaces import vlans
+from ....module_utils.interfaces import vlans
 from ....module_utils.resources.relations.cluster_state import find_equipment
-from ....module_utils.resources.sdn.objects import Vnet, Zone
+from ....module_utils.sdn.objects import Vnet, Zone
 from ...common.findings import Place
+from ...guests.rules import guests
+from ...inventory.design import design_warning
+from ...inventory.inventory import Inventory
+from ...network.rules import addresses
 from ..declared import DeclaredState, index_interfaces
-from ..design import design_warning
-from ..inventory import Inventory
-from . import addresses, guests
 
 # A bridge and a tag
 BridgeVlan = tuple[str, int]

@@ -9,13 +9,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ....module_utils.catalog.all import RESOURCES
+from ....module_utils.catalog.tracking.existing import kind_of
 from ....module_utils.core.findings import Finding, did_you_mean
-from ....module_utils.resources.all import RESOURCES
-from ....module_utils.resources.tracking.existing import kind_of
 from ....module_utils.resources.tracking.grants import SSH_KEY
 from ....module_utils.resources.tracking.revisions import FEWEST_DIGITS
-from ..inventory import Inventory
-from ..plain_lists import PLAIN_LISTS
+from ...inventory.inventory import Inventory
+from ...inventory.plain_lists import PLAIN_LISTS
 
 _VARIABLE = "pve_untracked"
 _KINDS = sorted({SSH_KEY, *PLAIN_LISTS, *map(kind_of, RESOURCES)})

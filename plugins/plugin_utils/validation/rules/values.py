@@ -14,12 +14,12 @@ from collections.abc import Callable, Iterator
 from ....module_utils.core import identifiers
 from ....module_utils.core.findings import Finding, Invalid, did_you_mean
 from ....module_utils.core.parsers import read_bytes
+from ....module_utils.host import boot
+from ....module_utils.host.options import read_time_zone
 from ....module_utils.network.interfaces.checks import MTU
-from ....module_utils.node import boot
-from ....module_utils.node.options import read_time_zone
 from ...common.ip import address
-from ...report.checks import problem as query_problem
-from ..inventory import Host, Inventory
+from ...health.report.checks import problem as query_problem
+from ...inventory.inventory import Host, Inventory
 
 _URL = re.compile(r"[a-z][a-z0-9+.-]*:/\S+")
 # deb-version(7); apt takes NAME=VERSION, NAME/RELEASE and NAME:ARCHITECTURE

@@ -13,12 +13,12 @@ from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Interface, IPv6Address, IPv6Interface
 from typing import Any
 
+from ansible_collections.baremetal.proxmox.plugins.module_utils.interfaces import terms
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces.interface import (
     normalize,
     public_item,
 )
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces.plan import plan_interfaces
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.interfaces import terms
 
 VARIABLE = "pve_network_interfaces"
 NICS = ("eth", "OVSPort")

@@ -27,8 +27,8 @@ from pve_rehearsal.rehearsal.model import QDEVICE, Host
 
 def _host(name: str, group: str | None, variables: dict[str, Any], loader: DataLoader) -> Host:
     # Only Ansible's loader finds the collection
-    from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation import presence
-    from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Shared, Values
+    from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory import presence
+    from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import SPECS, Shared, Values
 
     if group is None:
         return Host(name, None)

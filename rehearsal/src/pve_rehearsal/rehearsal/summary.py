@@ -10,7 +10,7 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.masking import masked
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.secrecy.masking import masked
 
 from pve_rehearsal.rack.model import Spec
 from pve_rehearsal.rehearsal.model import Host, Note

@@ -7,12 +7,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.access import Acl, Token
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.datastores import (
-    Datastore,
-    Namespace,
-)
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.jobs import PruneJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.access import Acl, Token
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.datastores import Datastore, Namespace
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.jobs import PruneJob
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import standin_backup
 from pbsstandin import lay, users
 from pbsstandin import stores as pbs_stores

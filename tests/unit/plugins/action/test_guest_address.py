@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.action.guest_address import converge
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Invalid
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.reservations import Reservations
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.addresses.reservations import Reservations
 from ansible_collections.baremetal.proxmox.tests import selfsigned
 from ansible_collections.baremetal.proxmox.tests.netbox import FULL, NetBox
 

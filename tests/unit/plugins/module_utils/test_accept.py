@@ -25,10 +25,10 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.accept import (
     units,
 )
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError, ProxmoxError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware.bonds import parse as parse_bond
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Job, Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.ping import Target
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Job, Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware.bonds import parse as parse_bond
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 
 MIB = 1 << 20
 # Linux 6.12, with the switch port of ens20 outside of the group. Lines that nothing reads are left out.

@@ -10,8 +10,8 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import wording
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change, Declared
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recorder, recording, store
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Event, Origin
+from ansible_collections.baremetal.proxmox.plugins.module_utils.history import reading, recorder, recording, store
+from ansible_collections.baremetal.proxmox.plugins.module_utils.history.events import Event, Origin
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.history.actions import own_events
 
 ORIGIN = Origin("a1", "ana", "desk", "site.yml", "5" * 40, "dirty")

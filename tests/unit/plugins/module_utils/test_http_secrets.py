@@ -10,12 +10,12 @@ from urllib.parse import quote
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import sending
-from ansible_collections.baremetal.proxmox.plugins.module_utils.api import client
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api import client, file_backup_runner
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import VIRTUAL_ENVIRONMENT
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import masking
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import repositories
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import file_backup_runner, repositories
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.secrecy import masking
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 from fileserver import FileServer
 

@@ -9,17 +9,17 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, NotInstalled, ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.config import GuestConfig
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import KINDS, Guest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.config import GuestConfig
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.guest import KINDS, Guest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import (
-    answers,
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.leaving import (
     config_text,
     expected_votes,
     signs_of_life,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.upgrade import answers
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view.cluster import ClusterView
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_view import api_of
 

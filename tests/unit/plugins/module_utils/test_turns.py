@@ -13,7 +13,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import loc
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.turn import Busy, Overtaken, Request, Turn
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.turns import writes_resources
 
 CHANGED = {"changed": True}

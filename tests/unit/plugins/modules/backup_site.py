@@ -16,19 +16,16 @@ from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.modules.guest_backup import GuestBackup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import on_cluster as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_backup import GuestBackup
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_drill import GuestDrill
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
-from ansible_collections.baremetal.proxmox.plugins.module_utils.restores import (
-    journal,
-    probes,
-)
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore import journal, probes
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.modules.guest_drill import GuestDrill
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.modules.guest_restore import GuestRestore
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from pvestandin import dispatch, faults, peers, proxy

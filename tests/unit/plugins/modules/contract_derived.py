@@ -14,8 +14,8 @@ from typing import Any
 
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds import BOOL, INT, STR
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Field, Resource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.kinds import BOOL, INT, STR
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Field, Resource
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract import Case
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import runner

@@ -9,8 +9,8 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn.objects import TABLES
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn.run import SdnModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.sdn.objects import TABLES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.sdn.run import SdnModule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract import Case
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 

@@ -8,14 +8,15 @@ import uuid
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain import ha
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain.modules.node_maintenance import NodeMaintenance
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.modules.guest_migrate import GuestMigrate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import ha, removal
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import cluster_power
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_maintenance import NodeMaintenance
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.leaving import removal
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.modules.guest_restore import GuestRestore
+from ansible_collections.baremetal.proxmox.plugins.module_utils.shutdown.modules import cluster_power
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.lost_node import STORAGES, LossSite
 from pvestandin import guests, maintenance, peers
 

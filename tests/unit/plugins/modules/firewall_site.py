@@ -6,8 +6,8 @@
 
 import json
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall import lockout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall import lockout
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_inventory, test_resources
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import Node
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import BRIDGES

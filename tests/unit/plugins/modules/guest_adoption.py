@@ -5,13 +5,13 @@
 """A node with one guest that somebody else has configured."""
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import read_present
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import read_present
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import _items as items_of
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.screening import Screen
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import node_files
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import node_files
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import FILES
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 

@@ -4,7 +4,7 @@
 
 """Entries of pve_guests through their conversion and the modules, on a node with guests that somebody else created."""
 
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.keys import KINDS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.guest_keys import KINDS
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import FILES
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of

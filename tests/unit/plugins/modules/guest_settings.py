@@ -7,8 +7,8 @@
 from dataclasses import dataclass
 
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.all_entries import describe
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.keys import KINDS, ignored_defaults
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.site import Site
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.guest_keys import KINDS, ignored_defaults
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
 
 STORAGES = "dir: local\n\tpath /var/lib/vz\n\tcontent import,iso,vztmpl,snippets\n\n" + "".join(

@@ -9,9 +9,8 @@ import os
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Timeout
-from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import shutdown_record
-from ansible_collections.baremetal.proxmox.plugins.module_utils.restores import journal
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses, shutdown_record
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore import journal
 
 from . import server_job_answers
 from .health_rack import DAY, bond, refused

@@ -20,13 +20,13 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import Ceph
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware.devices import Devices
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health import server_jobs
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands, machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware.devices import Devices
-from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.journal import Journal
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands, machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.journal import Journal
 from ansible_collections.baremetal.proxmox.plugins.modules import node_info, pbs_info, usage_info
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.phases import verify
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 
 from ..plugin_utils.preflight.racks import facts
 from ..plugin_utils.test_power_steps import Hostvars

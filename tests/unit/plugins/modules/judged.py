@@ -8,7 +8,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.health import pr
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Consumer, Policy
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.rows.backups import Gap
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import ages
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.report import ages
 
 
 def sentences(readings, now=None, host="", policy=None, fails=True):

@@ -13,13 +13,13 @@ from dataclasses import replace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import on_cluster
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.node_files import NodeFiles
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import answers
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_recover import NodeRecover
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.node_files import NodeFiles
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.modules.node_recover import NodeRecover
+from ansible_collections.baremetal.proxmox.plugins.module_utils.upgrade import answers
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view import answers as view_answers
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import conf
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster

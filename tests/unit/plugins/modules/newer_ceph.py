@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import Ceph
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.common import CephModule
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.common import CephModule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     contract,

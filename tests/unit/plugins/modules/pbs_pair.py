@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pbs_certificate
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import permission_cache
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api import permission_cache
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_backup import BackupStandIn
 

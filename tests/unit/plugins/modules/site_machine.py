@@ -7,8 +7,8 @@
 import subprocess
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
 _QUESTIONS = ("dpkg-query", "systemctl show", "sshd -T", "journalctl")

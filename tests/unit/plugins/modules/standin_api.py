@@ -21,12 +21,10 @@ from urllib.parse import quote, unquote
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.session import data_of
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, AuthError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.repeated import Repeated
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import dns
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.options.definition import (
-    GuestDefinition,
-)
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter import dns
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Resource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.options.definition import GuestDefinition
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 

@@ -15,8 +15,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.session import _with_digest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.repeated import Repeated
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.common import BackupServerModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Resource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.common import BackupServerModule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
 
 # Says where the stand-in's code is

@@ -11,8 +11,9 @@ import shutil
 import time
 from types import SimpleNamespace
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import node_files, records
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import node_files
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import records
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view import answers
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from pvestandin import dispatch, faults, guest_processes, guests, ha, peers, proxy, pvefiles, tasks

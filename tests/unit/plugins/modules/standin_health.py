@@ -11,7 +11,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.sources import guests
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.sources.probe import Probe
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 
 
 def problems(cluster):

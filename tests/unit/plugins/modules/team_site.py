@@ -8,13 +8,13 @@ import itertools
 import os
 import subprocess
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import record
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import tracking
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison, page, undeclared
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources import tracking
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping.subjects import reduced
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_absent_items import run_with

@@ -5,7 +5,7 @@
 """Items with state: absent across modules. test_contract.py has each list by itself."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha import placement
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha import placement
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_resources import calls, run
 

@@ -9,12 +9,12 @@ import itertools
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.accept import own_guests, survey
+from ansible_collections.baremetal.proxmox.plugins.module_utils.accept.modules.accept_canary import AcceptCanary
+from ansible_collections.baremetal.proxmox.plugins.module_utils.accept.modules.accept_cleanup import AcceptCleanup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.accept.reset import require_spare
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.accept_canary import AcceptCanary
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.accept_cleanup import AcceptCleanup
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 
 from . import backup_site

@@ -14,8 +14,8 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.accept import disk_targets, survey
+from ansible_collections.baremetal.proxmox.plugins.module_utils.accept.modules import accept_disks, accept_info
 from ansible_collections.baremetal.proxmox.plugins.module_utils.accept.tools import TOOLS
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import accept_disks, accept_info
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call, FakeJob
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.node.hardware import machines, world

@@ -11,12 +11,12 @@ import os
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.accept import background, frames, tools
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.accept.modules import (
     accept_frames,
     accept_network,
     accept_tools,
 )
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call, FakeCli
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 

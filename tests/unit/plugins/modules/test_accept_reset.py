@@ -11,12 +11,12 @@ import time
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.accept import background, probes, reset
+from ansible_collections.baremetal.proxmox.plugins.module_utils.accept.modules import accept_info, accept_watch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.accept.modules.accept_fault import AcceptFault
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import Run
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import accept_info, accept_watch
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.accept_fault import AcceptFault
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call, FakeCli, conf
 
 from . import backup_site

@@ -12,14 +12,14 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.accept import rearm
+from ansible_collections.baremetal.proxmox.plugins.module_utils.accept.modules import accept_cleanup, accept_timer
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import locking
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import identity, lock
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import identity, lock, shutdown_record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Disruption, Record, State
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import shutdown_record
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import accept_cleanup, accept_timer
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
 
 from .test_cluster_gate import ARM, DISARM, _machine, cluster, fixture_api  # noqa: F401
 
@@ -167,7 +167,7 @@ def test_ha_stays_disarmed_after_a_shutdown(site):
 
 def test_each_operation_that_asks_for_its_run_is_told():
     """Otherwise, every call is a run of its own."""
-    sources = {path.stem: path.read_text() for path in Path(accept_timer.__file__).parent.glob("*.py")}
+    sources = {path.stem: path.read_text() for path in Path(accept_timer.__file__).parents[2].glob("*/modules/*.py")}
     asking = [name for name, text in sources.items() if "Run.current()" in text]
     assert "accept_timer" in asking
-    assert [name for name in asking if f'"{name}"' not in sources["locking"]] == []
+    assert [name for name in asking if name not in locking.NAMES] == []

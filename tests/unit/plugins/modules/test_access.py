@@ -10,16 +10,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.acl import Acl
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.common import kind, split_token
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.realms import Realm
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.tokens import Token
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.users import (
-    Group,
-    Role,
-    User,
-)
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.acl import Acl
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.common import kind, split_token
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.realms import Realm
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.tokens import Token
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.users import Group, Role, User
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Resource
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import ResourceModule, StandIn
 

@@ -13,12 +13,12 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.acme import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.certificates.acme import (
     AcmeAccount,
     AcmePlugin,
     configured,
 )
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.plugins.modules import acme_account, acme_plugin
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module

@@ -5,8 +5,8 @@
 """A run says when a change is not in effect yet, and proposes nothing that does something else."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.users import Role
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.users import Role
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 
 SHARES = (

@@ -7,11 +7,11 @@
 import time
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.tokens import Token
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import BackupJob
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.tokens import Token
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import BackupJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaResource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
 
 from .standin_cluster import Cluster
 

@@ -7,12 +7,12 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import apt_discs, grub_devices, packages
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.updates import offers
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.updates.simulation import Base
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import apt_discs, grub_devices, packages
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.upgrade.updates import offers
+from ansible_collections.baremetal.proxmox.plugins.module_utils.upgrade.updates.simulation import Base
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call, FakeCli
 
 from .test_packages import APT, DPKG, UPDATE, query

@@ -11,7 +11,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible.module_utils.testing import patch_module_args
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import apt_sources, repositories
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import apt_sources, repositories
 from ansible_collections.baremetal.proxmox.plugins.modules import apt_repositories as module
 
 KEYRING = "/usr/share/keyrings/proxmox-archive-keyring.gpg"

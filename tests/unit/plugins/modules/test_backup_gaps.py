@@ -9,8 +9,8 @@ from __future__ import annotations
 import time
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.modules import usage_info
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import judged
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import fixture_site  # noqa: F401

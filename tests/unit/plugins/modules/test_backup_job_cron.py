@@ -9,8 +9,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Item
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import BackupJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import BackupJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Item
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_datacenter import FILES
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 

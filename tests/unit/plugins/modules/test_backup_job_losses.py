@@ -10,13 +10,13 @@ import re
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import BackupJob
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations import existing_losses
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage_run import StorageModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import BackupJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.storage_run import StorageModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.usage import existing_losses
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.modules.guest_migrate import GuestMigrate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaResource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import FILES, fixture_api  # noqa: F401

@@ -13,19 +13,19 @@ from types import SimpleNamespace
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.module_utils.api import backup_proof
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api import backup_proof, master_key
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import master_key
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Change, Present
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups import file_backup
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.modules import storage_pbs_test
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import file_backup
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import pbs_test_cleanup, storage_pbs_test
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import storage_keys
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Change, Present
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.modules import pbs_test_cleanup
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources import storage_keys
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.phases import backup
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.pbs_pair import (  # noqa: F401  pylint: disable=unused-import
     TOKEN,

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import conf, overrides
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.config import CephSetting, normal
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.config import CephSetting, normal
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_config
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.ceph_tables import World, documented

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.crush_rules import CrushRule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.crush_rules import CrushRule
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_crush_rule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.ceph_tables import World, documented

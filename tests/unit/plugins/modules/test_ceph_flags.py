@@ -9,9 +9,9 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.common import CephApiModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.flags import FLAGS, Flag
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.common import CephApiModule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.flags import FLAGS, Flag
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_flags
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.ceph_tables import (

@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources import filesystems as ceph_filesystems
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.filesystems import CephFs
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ConnectionLost
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph import filesystems as ceph_filesystems
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.filesystems import CephFs
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_fs
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.ceph_tables import (

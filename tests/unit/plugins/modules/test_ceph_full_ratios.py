@@ -8,7 +8,7 @@ import functools
 import struct
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.config import CephSetting
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.config import CephSetting
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.ceph_tables import World
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_ceph_config import told
 

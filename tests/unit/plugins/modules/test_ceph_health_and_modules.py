@@ -8,7 +8,7 @@ import os
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mgr_module import CephMgrModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mgr_module import CephMgrModule
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_health
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph, Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.test_health import health, status

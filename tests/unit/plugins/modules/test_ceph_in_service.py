@@ -11,11 +11,11 @@ import time
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import mgr_modules
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mgr_module import CephMgrModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mon import CephMon
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Maintenance, Record
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mgr_module import CephMgrModule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mon import CephMon
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_health
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.layout import Daemons
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph

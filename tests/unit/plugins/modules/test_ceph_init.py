@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import init
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_init import CephInit
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_init import CephInit
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import FSID, World
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
 

@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mds import CephMds
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mgr import CephMgr
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.node import CephNode
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mds import CephMds
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mgr import CephMgr
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import World
 

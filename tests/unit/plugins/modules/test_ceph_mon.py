@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mon import CephMon
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mon import CephMon
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import (
     ADDRESS,

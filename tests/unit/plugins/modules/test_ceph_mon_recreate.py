@@ -5,7 +5,7 @@
 """A monitor that does not start is created anew, if it is named and the others have quorum."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mon import CephMon
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mon import CephMon
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import World, quorum
 
 from .test_ceph_mon import CREATED, DONE, NOBODY, START, STORE, UNIT, creates

@@ -11,9 +11,9 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.pools import CephPool
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources as gathering
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.pools import CephPool
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_pool
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import is_unapplied

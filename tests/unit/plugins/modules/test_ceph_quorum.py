@@ -11,10 +11,10 @@ import socket
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import quorum
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_quorum import CephQuorum
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_quorum import CephQuorum
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.osd_world import Killed
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import Cli, World
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module

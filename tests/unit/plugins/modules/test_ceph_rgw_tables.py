@@ -13,11 +13,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources import rgw
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.rgw import S3Bucket, S3User
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command, Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph import rgw
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.rgw import S3Bucket, S3User
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Resource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Command, Output
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.ceph_tables import World
 
 KEYS = {"user": "backup", "access_key": "AK", "secret_key": "not-for-logs"}

@@ -8,11 +8,11 @@ import os
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_storage_keys import CephStorageKeys
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import ceph
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import SEEN, Run
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_storage_keys import CephStorageKeys
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.phases import ceph
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import SEEN, Run
 
 from ..module_utils.ceph.fake_ceph import FakeCeph
 from ..module_utils.fake_api import run_module

@@ -9,13 +9,13 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import ceph_record, packages
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.upgrade import run as ceph_release
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph_record, packages
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.node import fake_apt
 

@@ -16,13 +16,13 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.certificates import node_certificate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.certificates.acme import AcmeAccount
+from ansible_collections.baremetal.proxmox.plugins.module_utils.certificates.modules.certificate import Certificate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.certificates.node_certificate import Endpoint
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import certificates
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import pem as node_pem
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.certificate import Certificate
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.acme import AcmeAccount
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import certificates
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import pem as node_pem
 from ansible_collections.baremetal.proxmox.plugins.modules import certificate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module, started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn

@@ -8,14 +8,14 @@ import json
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import records
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import records
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.secrets import applied, places
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.alerts.routes import Routes
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import tracking
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources import tracking
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import STEP, Team, vms
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_contract import CASES, Subject
 from pvestandin import passwords

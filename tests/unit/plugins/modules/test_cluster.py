@@ -13,7 +13,7 @@ import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import converge
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import peer as cluster_peer
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.join import Enrollment
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.cluster import Cluster
+from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.modules.cluster import Cluster
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster
 
 from ..module_utils.cluster.test_join import created, snapshot

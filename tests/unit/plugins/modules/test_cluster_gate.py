@@ -18,6 +18,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core import read
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks, converge, links, steps
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import on_cluster as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import (
     Disruption,
@@ -25,8 +26,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record imp
     Record,
     State,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster_gate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import conf

@@ -8,9 +8,9 @@ import errno
 import time
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import ceph_record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, State
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph_record
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_cluster_gate as gate
 

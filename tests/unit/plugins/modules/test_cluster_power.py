@@ -8,15 +8,18 @@ import re
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import ceph_record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.control import start_order
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph_record, shutdown_record
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.shutdown_record import SHUTDOWN, Shutdown
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import cluster_power as cluster_operation
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_power as node_operation
-from ansible_collections.baremetal.proxmox.plugins.module_utils.power import controller, node
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import shutdown_record
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.shutdown_record import SHUTDOWN, Shutdown
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.shutdown import controller, node
+from ansible_collections.baremetal.proxmox.plugins.module_utils.shutdown.modules import (
+    cluster_power as cluster_operation,
+)
+from ansible_collections.baremetal.proxmox.plugins.module_utils.shutdown.modules import node_power as node_operation
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster_power, node_power, resources
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph, Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_cluster_gate import (  # noqa: F401

@@ -10,7 +10,7 @@ import hashlib
 import lzma
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.images import GuestImage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.images import GuestImage
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.site import Site
 from ansible_collections.baremetal.proxmox.tests.fileserver import FileServer
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster, Killed

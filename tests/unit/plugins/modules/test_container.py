@@ -15,11 +15,11 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import node_files
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.apply import update
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.slots import merged, read_size
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import node_files
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.apply import update
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.slots import merged, read_size
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import FILES, TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn

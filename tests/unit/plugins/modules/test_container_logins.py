@@ -7,7 +7,7 @@
 import subprocess
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.node_files import NodeFiles
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.node_files import NodeFiles
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Killed
 
 from .guest_settings import KEY, Estate

@@ -15,10 +15,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Present, read_wanted
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.all import RESOURCES
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.plan import Planner
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Present, read_wanted
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.plan import Planner
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     contract,
     contract_access,

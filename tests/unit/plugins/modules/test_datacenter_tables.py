@@ -11,20 +11,20 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Change, Present, Wanted
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import BackupJob, ReplicationJob
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.repeated import Repeated
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.datacenter import (
     DatacenterOptions,
     NodeOptions,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaGroup, HaResource, HaRule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import BackupJob, ReplicationJob
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.metrics import MetricServer
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.notifications import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.metrics import MetricServer
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.notifications import (
     NotificationMatcher,
     NotificationTarget,
 )
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Change, Present, Wanted
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Resource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaGroup, HaResource, HaRule
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_storage_table import RELEASES, schema
 

@@ -7,9 +7,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.realms import Realm
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import BackupJob
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.realms import Realm
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import BackupJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 
 LDAP = {"type": "ldap", "server1": "192.0.2.20", "base_dn": "dc=example", "user_attr": "uid"}

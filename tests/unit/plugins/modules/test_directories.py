@@ -9,12 +9,12 @@ from __future__ import annotations
 import json
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.realms import Realm
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.tokens import Token
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.users import Group, User
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources as gather
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.realms import Realm
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.tokens import Token
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.users import Group, User
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_resources import run

@@ -5,9 +5,9 @@
 """No realm sends passwords to a server that nobody has verified, unless its item says so."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Present
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.realms import Realm
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Present
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import _without_defaults
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.realms import Realm
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Team
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_contract import CASES, Subject
 

@@ -15,15 +15,15 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import connection
 from ansible_collections.baremetal.proxmox.plugins.module_utils.control import power, settling, start_order
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recorder, store
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Origin
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain import converge, drain, ha
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import converge, drain, ha
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import transfer_addresses
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import move
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading import existing
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import move
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.reading import existing
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.history import reading, recorder, store
+from ansible_collections.baremetal.proxmox.plugins.module_utils.history.events import Origin
+from ansible_collections.baremetal.proxmox.plugins.module_utils.network import transfer_addresses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view.ha import Rule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
     FILES,

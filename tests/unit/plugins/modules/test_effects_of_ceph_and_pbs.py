@@ -5,11 +5,11 @@
 """The effects that the resources of Ceph and of backup servers declare."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Change, Present
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.flags import Flag
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.pools import CephPool
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.datastores import Datastore
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.jobs import PruneJob, SyncJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.flags import Flag
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.pools import CephPool
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Change, Present
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.datastores import Datastore
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.jobs import PruneJob, SyncJob
 
 WEEK = {"keep_daily": 7}
 

@@ -16,9 +16,9 @@ from collections import Counter
 from typing import NamedTuple
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds import BOOL
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.keys import KINDS, TRANSLATED, VALID
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.presets import PRESETS
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.kinds import BOOL
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.guest_keys import KINDS, TRANSLATED, VALID
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.presets import PRESETS
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_settings import KEY, Estate
 
 SAMPLES = int(os.environ.get("GUEST_KEY_SAMPLES", "1"))

@@ -8,12 +8,14 @@ import json
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import Guest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.guest import Guest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.exclusion import POOLS, TAGS, Exclusion
 from ansible_collections.baremetal.proxmox.plugins.modules import inventory_info, planned_changes, resources
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import exclusion, patch, tracking
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather.phases import patch
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources import tracking
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping import subjects
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import exclusion
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_inventory, test_patch, test_resources
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Team, vms

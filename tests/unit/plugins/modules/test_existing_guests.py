@@ -6,7 +6,7 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import ISO, TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import APP, ERP, IMAGE, WEB, Node
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of

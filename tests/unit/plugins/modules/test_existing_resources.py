@@ -10,7 +10,7 @@ import json
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Item
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Item
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import inventory_files
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import contract_sdn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_datacenter import FILES, MANAGED, NODES

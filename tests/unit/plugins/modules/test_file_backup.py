@@ -19,12 +19,12 @@ from types import SimpleNamespace
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api import file_backup_runner as runner
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups import file_backup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError, ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes_in
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import file_backup
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import file_backup_runner as runner
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
 
 TIMER = "baremetal-file-backup-wiki.timer"

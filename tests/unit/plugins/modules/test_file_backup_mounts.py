@@ -11,7 +11,7 @@ import tarfile
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import file_backup_runner as runner
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api import file_backup_runner as runner
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_file_backup import SERVER, fixture_host  # noqa: F401
 
 

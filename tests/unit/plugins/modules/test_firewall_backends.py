@@ -5,12 +5,12 @@
 """The guards of the firewall know that nftables has other built-in rules than iptables."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall import lockout
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.options import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall import lockout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.options import (
     FirewallNodeOptions,
     FirewallOptions,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.rule_lists import ClusterRules
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.rule_lists import ClusterRules
 
 from .standin_cluster import Cluster
 from .test_sdn import good

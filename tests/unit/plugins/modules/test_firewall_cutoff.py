@@ -5,14 +5,11 @@
 """A change of the firewall is refused if it drops traffic that a running guest depends on."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall import lockout
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.objects import Alias
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.options import FirewallOptions
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.reachability import Node
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.rule_lists import (
-    ClusterRules,
-    NodeRules,
-)
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall import lockout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.objects import Alias
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.options import FirewallOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.reachability import Node
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.rule_lists import ClusterRules, NodeRules
 
 from . import test_resources
 from .standin_api import StandIn

@@ -7,17 +7,14 @@
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.usage import existing_risks
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall import lockout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.guest import GuestFirewall
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.rule_lists import ClusterRules, NodeRules
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.rows.settings import IdleFirewall, ShadowedRule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall import lockout
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.guest import GuestFirewall
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.rule_lists import (
-    ClusterRules,
-    NodeRules,
-)
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations import existing_risks
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view.cluster import ClusterView
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify_settings
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.phases import verify_settings
 
 from .test_withdrawal import HTTP, NO_HTTP, PATHS, PING, TAGS, Office, firewall
 

@@ -12,21 +12,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall import lockout
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.objects import (
-    Alias,
-    IpSet,
-    SecurityGroup,
-)
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.options import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Resource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall import lockout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.objects import Alias, IpSet, SecurityGroup
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.options import (
     FirewallNodeOptions,
     FirewallOptions,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.rule_lists import (
-    ClusterRules,
-    NodeRules,
-)
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.rule_lists import ClusterRules, NodeRules
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 
 HOME = "198.51.100.7"

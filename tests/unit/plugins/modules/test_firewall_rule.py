@@ -11,11 +11,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall import lockout
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.rule_lists import (
-    ClusterRules,
-    NodeRules,
-)
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall import lockout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.rule_lists import ClusterRules, NodeRules
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 
 NAMES = (

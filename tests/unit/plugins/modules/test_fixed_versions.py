@@ -12,10 +12,11 @@ import subprocess
 import sys
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import debian_versions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Finding
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import release, upgrade
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.updates import stock
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import debian_versions, nic_pins
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware import nic_pins
+from ansible_collections.baremetal.proxmox.plugins.module_utils.upgrade import release, upgrade
+from ansible_collections.baremetal.proxmox.plugins.module_utils.upgrade.updates import stock
 from ansible_collections.baremetal.proxmox.plugins.modules import node_upgrade
 
 from ..module_utils.fake_api import run_module

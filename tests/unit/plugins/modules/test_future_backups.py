@@ -9,12 +9,12 @@ import time
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.modules import pbs_backup_info
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups import storages as backups
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.survivors import Survivors
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.phases import verify
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import judged
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import fixture_site  # noqa: F401

@@ -5,9 +5,9 @@
 """An operation succeeds only if a fresh view at its end shows its goal, in the cluster that it began with."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import drain
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import release
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_maintenance import NodeMaintenance
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain import drain
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain.modules.node_maintenance import NodeMaintenance
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover import release
 from pvestandin import maintenance
 from pvestandin.storage import records
 

@@ -7,11 +7,11 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.modules.guest_backup import GuestBackup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import units
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Invalid
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_backup import GuestBackup
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import fixture_site  # noqa: F401
 

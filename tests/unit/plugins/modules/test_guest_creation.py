@@ -7,8 +7,8 @@
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors, wording
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import TaskError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.run import GuestModule
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.run import GuestModule
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.approval import unapproved
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import ISO, TEMPLATE

@@ -9,9 +9,9 @@ from __future__ import annotations
 import itertools
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups.saved import Saved
-from ansible_collections.baremetal.proxmox.plugins.module_utils.restores import drill
-from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.isolation import isolated
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.saved import Saved
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore import drill
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.isolation import isolated
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view.cluster import HOME_TAG
 from ansible_collections.baremetal.proxmox.plugins.modules import usage_info
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import judged

@@ -12,8 +12,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects imp
     MOVES_DATA,
     effects_of,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_rollback import GuestRollback
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.modules.guest_migrate import GuestMigrate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.modules.guest_rollback import GuestRollback
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_guest_migrate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import ERP, WEB, Node

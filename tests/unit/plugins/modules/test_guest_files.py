@@ -5,12 +5,10 @@
 """Raw LXC lines, snippets and OCI images."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.image_files.snippets import (
-    GuestSnippet,
-)
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.images import GuestImage
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.image_files.snippets import GuestSnippet
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.images import GuestImage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_adoption import Adopted
 
 

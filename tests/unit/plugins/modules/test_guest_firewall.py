@@ -7,8 +7,8 @@
 import json
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.guest import GuestFirewall
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.objects import Alias
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.guest import GuestFirewall
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.objects import Alias
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.firewall_site import Site
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import APP, ERP, NETWORKS, WEB

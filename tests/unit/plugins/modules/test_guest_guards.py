@@ -9,7 +9,7 @@ import os
 import time
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_rebuild import VM, Site, asked
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_many_guests import estate_in, fail
 

@@ -16,8 +16,8 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.control import settling
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import move
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import move
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.modules.guest_migrate import GuestMigrate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from pvestandin import dispatch, guests, proxy

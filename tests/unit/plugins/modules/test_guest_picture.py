@@ -7,9 +7,9 @@
 import json
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import run as resources_run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import record
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources

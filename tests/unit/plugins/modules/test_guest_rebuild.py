@@ -13,13 +13,13 @@ import time
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recorder, store
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Origin
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.checks import values
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.options import rebuild_time
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild import steps
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.checks import values
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.options import rebuild_time
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.rebuild import steps
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.history import reading, recorder, store
+from ansible_collections.baremetal.proxmox.plugins.module_utils.history.events import Origin
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster, Killed
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of
 

@@ -13,8 +13,8 @@ import time
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
-from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.planning import RestorePlan
-from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.restorer import Restorer
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.planning import RestorePlan
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.restorer import Restorer
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import (
     Killed,
     fixture_site,  # noqa: F401

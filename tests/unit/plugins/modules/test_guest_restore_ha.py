@@ -5,7 +5,7 @@
 """A restore is the repair of a guest that HA has given up on."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.modules.guest_restore import GuestRestore
 from pvestandin import ha_power, maintenance
 
 from .lost_node import fixture_site  # noqa: F401

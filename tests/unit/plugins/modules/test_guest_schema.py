@@ -8,9 +8,9 @@ import random
 import re
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading import omissions
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.reading import omissions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_adoption import Adopted
 from pvestandin import schema
 

@@ -12,9 +12,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_rollback import GuestRollback
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.snapshot import Snapshot
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.modules.guest_rollback import GuestRollback
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.snapshot import Snapshot
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view import answers
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_snapshots import FILES

@@ -5,9 +5,9 @@
 """What a backup, a restore or a move does to a guest is no drift."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import RESTARTING_LOCKS
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.guest import RESTARTING_LOCKS
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_resources import run as run_batch
 from pvestandin import configs

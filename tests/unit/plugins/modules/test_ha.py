@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha import objects as ha
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaGroup, HaResource, HaRule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha import objects as ha
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaGroup, HaResource, HaRule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_datacenter import FILES, MANAGED, MANAGER
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 

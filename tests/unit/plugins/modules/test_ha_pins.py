@@ -7,8 +7,8 @@
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations import existing_risks
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.usage import existing_risks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view.cluster import ClusterView
 from ansible_collections.baremetal.proxmox.plugins.modules import resources

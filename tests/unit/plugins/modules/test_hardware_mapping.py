@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.mappings import HardwareMapping
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.mappings import HardwareMapping
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations.cluster_state import LiveState
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.plugins.modules import hardware_mapping

@@ -20,7 +20,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.health.sources i
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.sources.source import Machines, Sources
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.modules import node_info
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.phases import verify
 
 from .health_faults import FAULTS, failing_job, replicated, stray
 from .health_rack import DAY, NODES, Rack, verdict

@@ -7,9 +7,9 @@
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health import memory
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.rows import memory as rows
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.sources import machine as sources
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import memory
 
 ARC = "/proc/spl/kstat/zfs/arcstats"
 

@@ -11,7 +11,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Consumer
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.known import mistakes
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import BY_ID, TABLE
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.phases import verify
 
 from .health_faults import FAULTS, expires
 from .health_rack import Rack, report, verdict

@@ -7,9 +7,9 @@
 import hashlib
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.images import GuestImage
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.node_files import NodeFiles
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.images import GuestImage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.node_files import NodeFiles
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.fileserver import FileServer
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
 

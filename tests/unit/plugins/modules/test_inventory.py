@@ -18,18 +18,18 @@ from ansible.template import Templar
 from ansible.vars.manager import VariableManager
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter import dns
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import ceph as gather_ceph
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import dns
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.snapshot import Snapshot
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha import placement
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaGroup, HaResource, HaRule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn import reloads
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.snapshot import Snapshot
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha import placement
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaGroup, HaResource, HaRule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.sdn import reloads
 from ansible_collections.baremetal.proxmox.plugins.modules import inventory_info
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import inventory_files as files
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.raw import plain
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.raw import plain
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import World
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import (

@@ -11,13 +11,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Change
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import BackupJob, ReplicationJob
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.metrics import MetricServer
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.notifications import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import BackupJob, ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.metrics import MetricServer
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.notifications import (
     NotificationMatcher,
     NotificationTarget,
 )
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Change
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_datacenter import FILES
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 

@@ -13,13 +13,13 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import outage
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.apply import lock_timeouts
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.apply import lock_timeouts
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover import outage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.modules.guest_restore import GuestRestore
 from ansible_collections.baremetal.proxmox.plugins.modules import resources
 from pvestandin import nodestat
 
@@ -96,8 +96,8 @@ def test_one_file_frees_volumes_and_says_how():
         "module_utils/health/rows/volumes.py",
         # files, not volumes of guests
         "module_utils/accept/canary.py",
-        "module_utils/resources/guests/images.py",
-        "module_utils/resources/guests/image_files/snippets.py",
+        "module_utils/guests/images.py",
+        "module_utils/guests/image_files/snippets.py",
     }
 
 

@@ -8,10 +8,10 @@ import subprocess
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.option import read_options
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import kernel_pin, service_check
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.configuration import Configuration, Context
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.options import HostOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import read_options
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host import kernel_pin, service_check
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host.options import HostOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.configuration import Configuration, Context
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import Box
 
 OLD = "6.14.8-2-pve"

@@ -5,8 +5,8 @@
 """The next run knows of the access and the passwords that a run has changed before it was killed."""
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.tracking import run as tracker
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import Run
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import run as tracker
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Clone
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_changed_secrets import (
     NEW,

@@ -12,10 +12,10 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd import disk_safety
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd.disks import Disks
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.converge import plan
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware import disks as hardware
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware import disks as hardware
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.converge import plan
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.osd_world import OsdWorld
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.disks import fake_disks
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.preflight import racks

@@ -7,13 +7,13 @@
 import re
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mds import CephMds
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mgr import CephMgr
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mon import CephMon
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import converge as disks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces.checks import check_interfaces
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mds import CephMds
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mgr import CephMgr
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mon import CephMon
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import converge as disks
 from ansible_collections.baremetal.proxmox.plugins.modules import (
     apt_repositories,
     cluster,

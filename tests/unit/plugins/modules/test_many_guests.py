@@ -11,8 +11,8 @@ import re
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.slow_tasks import SlowEstate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Killed
 from pvestandin import faults, pvefiles

@@ -12,9 +12,9 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import progress
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.drain import Drain, Return
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import migration
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain.drain import Drain, Return
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import migration
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.slow_tasks import SlowTasks
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
 from pvestandin import faults

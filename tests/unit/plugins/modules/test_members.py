@@ -7,18 +7,18 @@
 import json
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.pools import Pool
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.users import User
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.guest import GuestFirewall
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.objects import IpSet
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaRule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import BackupJob
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.mappings import HardwareMapping
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.pools import Pool
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.users import User
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import BackupJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.mappings import HardwareMapping
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.guest import GuestFirewall
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.objects import IpSet
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaRule
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import tracking
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, comparison, recheck, stored
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources import tracking
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import STEP, Team, vms
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_absent_items import (  # noqa: F401
     errors,

@@ -12,9 +12,9 @@ from typing import Any
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import tracking
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources import tracking
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Clone, Team
 
 SCOPES = {"pve1": tracking.CLUSTER, "pbs1": tracking.SERVER}

@@ -10,12 +10,12 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, CliError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.drain import Drain
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.transfer_addresses import check_addresses
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain.drain import Drain
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.modules.guest_migrate import GuestMigrate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.network.transfer_addresses import check_addresses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view import answers
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view.cluster import ClusterView
 

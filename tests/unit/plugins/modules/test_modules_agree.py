@@ -11,12 +11,12 @@ import json
 from dataclasses import dataclass, field
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view import fit
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 

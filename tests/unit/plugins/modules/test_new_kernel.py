@@ -8,9 +8,9 @@ import os
 import struct
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import packages
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware.firmware import EFI_VARIABLES, GLOBAL
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import packages
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware.firmware import EFI_VARIABLES, GLOBAL
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.node.fake_apt import inst, remv
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_node_upgrade, test_packages

@@ -5,7 +5,7 @@
 """A new VM has snapshots, a hashed password, and hardware for which its system has drivers."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster, Killed
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_vm import ERP, from_esxi
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of

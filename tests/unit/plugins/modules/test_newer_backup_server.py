@@ -9,9 +9,9 @@ import json
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import identifiers
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.repeated import Repeated
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.datastores import Datastore
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.notifications import ServerMatcher
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.settings import S3Endpoint
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.datastores import Datastore
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.notifications import ServerMatcher
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.settings import S3Endpoint
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_backup import BackupStandIn
 
 EXPRESSION = {"match": {"type": "severity", "severities": ["error"]}}

@@ -7,10 +7,10 @@ import random
 from dataclasses import replace
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.all import RESOURCES
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.node_files import NodeFiles
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn.objects import TABLES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.node_files import NodeFiles
+from ansible_collections.baremetal.proxmox.plugins.module_utils.sdn.objects import TABLES
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import is_unapplied
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     contract,

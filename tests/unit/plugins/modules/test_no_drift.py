@@ -16,11 +16,13 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.image_files.names import stored_name
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.images import content_type
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.keys import KINDS
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup, guest, resources
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.image_files.names import stored_name
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.images import content_type
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.phases import backup
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.phases import guest
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.guest_keys import KINDS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources.phases import resources
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_resources import run
 from pvestandin import configs, guests, ha, migration, pvefiles, snapshots

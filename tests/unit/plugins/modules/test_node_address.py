@@ -12,9 +12,9 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import State
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import own_address
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_address as operation
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands
+from ansible_collections.baremetal.proxmox.plugins.module_utils.renumber import own_address
+from ansible_collections.baremetal.proxmox.plugins.module_utils.renumber.modules import node_address as operation
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view.cluster import ClusterView
 from ansible_collections.baremetal.proxmox.plugins.modules import node_address
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_cluster_gate import (  # noqa: F401

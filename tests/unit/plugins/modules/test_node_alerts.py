@@ -9,9 +9,9 @@ import sys
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import mail, options, syslog, watch_setup
+from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts.modules.node_alerts import NodeAlerts
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import site
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_alerts import NodeAlerts
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import Box
 
 RELAY = {"server": "smtp.example.org", "username": "rack", "password": "canary: $x", "sender": "rack@example.org"}

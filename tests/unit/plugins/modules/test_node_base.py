@@ -5,8 +5,8 @@
 """The proxy and the CA certificates of a machine."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import apt_proxy, base
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_base import NodeBase
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import apt_proxy, base
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt.modules.node_base import NodeBase
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import Box, certificate
 
 

@@ -10,10 +10,10 @@ import time
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.datasets import declared
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import datasets as gather_datasets
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_datasets
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.datasets import declared
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules import node_datasets
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.disks.fake_zfs import Zfs
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module

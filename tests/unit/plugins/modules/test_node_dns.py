@@ -8,8 +8,8 @@ import json
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.dns import NodeDns
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.dns import NodeDns
 
 from ..module_utils.fake_api import FakeClient
 from .standin_api import StandIn

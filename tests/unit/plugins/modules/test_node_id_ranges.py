@@ -6,11 +6,11 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_id_ranges
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host.modules import node_id_ranges
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
 

@@ -11,7 +11,7 @@ from typing import get_args, get_origin, get_type_hints, is_typeddict
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import answer
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import answer
 from ansible_collections.baremetal.proxmox.plugins.modules import node_info
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping import sources
 

@@ -11,10 +11,10 @@ import os
 import time
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.iscsi import runner, service
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import iscsi as gather_iscsi
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_iscsi
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.iscsi import runner, service
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules import node_iscsi
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.disks.fake_iscsi import Initiator
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module

@@ -15,12 +15,12 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain import converge, drain, ha
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain.modules.node_maintenance import NodeMaintenance
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import converge, drain, ha
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command, Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_maintenance import NodeMaintenance
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import on_cluster as flow
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Command, Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import conf
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn

@@ -8,10 +8,10 @@ import time
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost, ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import signs_of_life
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.restores import restoring
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.leaving import signs_of_life
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore import restoring
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.modules.guest_restore import GuestRestore
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Killed
 from pvestandin import faults

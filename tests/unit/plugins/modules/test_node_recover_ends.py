@@ -16,8 +16,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.health.sources i
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import signs_of_life
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import holds
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover import holds
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.leaving import signs_of_life
 from pvestandin import configs, maintenance
 from pvestandin.storage import records
 

@@ -6,7 +6,7 @@
 
 import json
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import moving
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover import moving
 from pvestandin import guests
 from pvestandin.storage import space
 

@@ -7,8 +7,8 @@
 import json
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
-from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.restorer import Restorer
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.modules.guest_restore import GuestRestore
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.restorer import Restorer
 from pvestandin.storage import space, volumes
 
 from .lost_node import HOUR, LossSite, fixture_site  # noqa: F401

@@ -8,13 +8,13 @@ import json
 import re
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import expected_votes
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import node_removal, run
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover import run
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.leaving import expected_votes, node_removal
 from ansible_collections.baremetal.proxmox.plugins.modules import resources
 from pvestandin import faults
 from pvestandin.storage import records, space

@@ -8,7 +8,7 @@ import json
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import Guest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.guest import Guest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Killed
 from pvestandin import faults

@@ -14,13 +14,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import on_cluster as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Record
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import answers, removal, signs_of_life
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.removal import Removal
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_remove import NodeRemove
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.leaving import removal, signs_of_life
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.leaving.removal import Removal
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.modules.node_remove import NodeRemove
+from ansible_collections.baremetal.proxmox.plugins.module_utils.upgrade import answers
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph, Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import conf
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn

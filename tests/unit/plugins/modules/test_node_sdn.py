@@ -11,10 +11,10 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import status
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_sdn
-from ansible_collections.baremetal.proxmox.plugins.module_utils.sdn.runtime import INTERFACES, RUNNING
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.network.sdn.runtime import INTERFACES, RUNNING
+from ansible_collections.baremetal.proxmox.plugins.module_utils.sdn.modules import node_sdn
 
 BRIDGE = "#version:3\n\nauto desk\niface desk\n\tbridge_ports none\n"
 HOOK = "\tpost-up iptables -t nat -A POSTROUTING -s '10.8.0.0/24' -o vmbr0 -j SNAT --to-source 10.7.0.1\n"

@@ -8,8 +8,8 @@ import base64
 import re
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_security import NodeSecurity
 from ansible_collections.baremetal.proxmox.plugins.module_utils.security import profile, rollback, ssh
+from ansible_collections.baremetal.proxmox.plugins.module_utils.security.modules.node_security import NodeSecurity
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import Box
 from ansible_collections.baremetal.proxmox.tests.unit.validate_in_process import judge
 

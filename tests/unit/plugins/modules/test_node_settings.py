@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_settings as operation
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host.modules import node_settings as operation
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.modules import node_settings
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call, FakeCli
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module

@@ -13,8 +13,8 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import NotInstalled
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import release, upgrade
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.upgrade import release, upgrade
 from ansible_collections.baremetal.proxmox.plugins.modules import node_upgrade as module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call, FakeCli
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module

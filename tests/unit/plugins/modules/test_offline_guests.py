@@ -9,11 +9,11 @@ from __future__ import annotations
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guest_references import (
     find_users,
     list_storages,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
     fixture_api,  # noqa: F401
 )

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.updates import kernels
+from ansible_collections.baremetal.proxmox.plugins.module_utils.upgrade.updates import kernels
 from ansible_collections.baremetal.proxmox.plugins.modules import old_kernels
 
 from ..module_utils.fake_api import run_module

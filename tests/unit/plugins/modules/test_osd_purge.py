@@ -11,8 +11,8 @@ from dataclasses import dataclass
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import removal
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_remove import NodeRemove
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.leaving import removal
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.modules.node_remove import NodeRemove
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from pvestandin import cluster
 

@@ -5,7 +5,7 @@
 """The module packages purges the remains of ifupdown, and keeps networking.service enabled."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import packages as operation
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt.modules import packages as operation
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_packages
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_node_upgrade import write

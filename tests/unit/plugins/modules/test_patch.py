@@ -16,9 +16,10 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.modules import resources as resources_module
 from ansible_collections.baremetal.proxmox.plugins.modules import resources_info
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.patch.document import walk
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import patch, resources
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather.patch.document import walk
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather.phases import patch
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources.phases import resources
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation import trial
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     rich_cluster,

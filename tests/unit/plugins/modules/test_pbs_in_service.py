@@ -14,10 +14,10 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, AuthError, ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import backup_server, resources
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.access import User
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.datastores import Namespace
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.access import User
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.datastores import Namespace
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_backup import BackupStandIn
 

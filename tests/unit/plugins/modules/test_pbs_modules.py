@@ -11,11 +11,11 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.repeated import Repeated
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.access import User
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.common import BackupServerModule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.jobs import PruneJob, SyncJob, VerifyJob
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.settings import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Resource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.access import User
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.common import BackupServerModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.jobs import PruneJob, SyncJob, VerifyJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.settings import (
     Remote,
     S3Endpoint,
     TrafficControl,

@@ -8,12 +8,12 @@ import json
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.pbs_certificate import PbsCertificate
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.pbs_subscription import PbsSubscription
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.acme import ServerAccount, ServerPlugin
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.common import BackupServerModule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.keys import EncryptionKey
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.node import ServerDns, ServerOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.modules.pbs_certificate import PbsCertificate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.modules.pbs_subscription import PbsSubscription
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.acme import ServerAccount, ServerPlugin
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.common import BackupServerModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.keys import EncryptionKey
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.node import ServerDns, ServerOptions
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import (
     FakeClient,
     FakeTransport,
@@ -145,7 +145,7 @@ def test_a_certificate_returns_both_fingerprints(server, monkeypatch, tmp_path):
     monkeypatch.setattr(own, "_BITS", 2048)
     own.create()
     before, (text, private) = own.fingerprint().upper(), certificate(tmp_path)
-    module = "ansible_collections.baremetal.proxmox.plugins.module_utils.certificates.server_certificate"
+    module = "ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.server_certificate"
     monkeypatch.setattr(f"{module}.presented_fingerprint", lambda *_address: own.fingerprint().upper())
     monkeypatch.setattr(f"{module}.CONFIG", str(server.root / "etc/proxmox-backup"))
     monkeypatch.setattr(CLIENT, lambda _module: FakeClient(server, product=BACKUP_SERVER))

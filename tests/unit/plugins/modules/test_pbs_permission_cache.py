@@ -5,10 +5,10 @@
 """A backup server caches its ACL, so a change takes effect later."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import permission_cache
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs import permissions
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.access import Acl
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api import permission_cache
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources import permissions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.access import Acl
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.pbs_pair import (  # noqa: F401  pylint: disable=unused-import
     GRANTS,
     TOKEN,

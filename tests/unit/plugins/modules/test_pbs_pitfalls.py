@@ -5,10 +5,10 @@
 """Where Proxmox Backup Server ignores a request, refuses it, or does more than was asked."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.access import Acl, User
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.datastores import Datastore
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.jobs import SyncJob, VerifyJob
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.settings import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.access import Acl, User
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.datastores import Datastore
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.jobs import SyncJob, VerifyJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.settings import (
     Remote,
     S3Endpoint,
     TrafficControl,

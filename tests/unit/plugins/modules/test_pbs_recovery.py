@@ -14,10 +14,10 @@ import pbs_certificate
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import TaskError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.pbs_recovery import PbsRecovery
-from ansible_collections.baremetal.proxmox.plugins.module_utils.recovery import parking, sharing
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.jobs import SyncJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.modules.pbs_recovery import PbsRecovery
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.recovery import parking, sharing
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.jobs import SyncJob
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_backup import BackupStandIn
 

@@ -12,9 +12,9 @@ from types import SimpleNamespace
 
 import pytest
 import selfsigned
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.certificates import fingerprint
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs import datastores
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.settings import S3Endpoint
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.certificates import fingerprint
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources import datastores
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.settings import S3Endpoint
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_backup import BackupStandIn
 
 COLD = {"name": "cold", "path": "/srv/cold", "backend": {"type": "s3", "client": "ceph", "bucket": "backup"}}

@@ -5,8 +5,8 @@
 """PCI mappings and VMs against the cards that their nodes have."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.mappings import HardwareMapping
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.mappings import HardwareMapping
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 
 from .standin_cluster import Cluster
 from .standin_health import problems

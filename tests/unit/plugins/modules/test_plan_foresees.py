@@ -5,7 +5,7 @@
 """What Proxmox would refuse in the midst of a run is a problem of the plan, also for guests that the same run creates."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 
 from .lost_node import fixture_site  # noqa: F401
 from .test_planned_changes import compared

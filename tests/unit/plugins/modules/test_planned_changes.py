@@ -13,10 +13,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import repositories
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import INTERRUPTS, Change, Declared
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import repositories
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_network
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.network.modules import node_network
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 

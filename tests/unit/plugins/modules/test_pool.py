@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.pools import Pool
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.pools import Pool
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 
 WORLD = """user:root@pam:1:0::::::

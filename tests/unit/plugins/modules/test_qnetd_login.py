@@ -7,9 +7,9 @@
 import re
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.modules import qnetd_login
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.root_keys import list_root_keys
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import qnetd_login
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
 NODE = "ssh-rsa AAAAnode root@pve1"

@@ -10,12 +10,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.realms import (
-    Realm,
-    RealmSyncJob,
-)
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.users import User
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.realms import Realm, RealmSyncJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.users import User
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Resource
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_storage_table import RELEASES, schema
 

@@ -7,12 +7,12 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import DatacenterOptions
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.datacenter import DatacenterOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations import cluster_state as live
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import FILES, fixture_api  # noqa: F401

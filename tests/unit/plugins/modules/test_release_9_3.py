@@ -6,19 +6,19 @@ import json
 import time
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.pools import Pool
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.tokens import Token
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.certificates.acme import AcmePlugin
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.pools import Pool
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.tokens import Token
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.acme import AcmePlugin
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import DatacenterOptions
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.objects import SecurityGroup
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.rule_lists import ClusterRules
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaRule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.multipath import MultipathLun
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.notifications import NotificationMatcher
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.datacenter import DatacenterOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.notifications import NotificationMatcher
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.objects import SecurityGroup
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.rule_lists import ClusterRules
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaRule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.multipath import MultipathLun
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_datacenter import MANAGED
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_inventory import FILES, Cluster
 

@@ -12,17 +12,17 @@ import json
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import ReplicationJob
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain.modules.node_maintenance import NodeMaintenance
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import references
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_rollback import GuestRollback
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_maintenance import NodeMaintenance
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.snapshot import Snapshot
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.modules.guest_migrate import GuestMigrate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.modules.guest_rollback import GuestRollback
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.snapshot import Snapshot
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaResource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.leaving import references
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import (
     Killed,

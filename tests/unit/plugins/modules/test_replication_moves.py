@@ -9,9 +9,9 @@ from __future__ import annotations
 import itertools
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import records
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import records
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import fixture_api  # noqa: F401
 from pvestandin import migration
 

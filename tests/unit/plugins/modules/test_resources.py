@@ -16,7 +16,7 @@ from ansible.module_utils import basic
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
 from ansible_collections.baremetal.proxmox.plugins.modules import resources
 from ansible_collections.baremetal.proxmox.tests.canaries import canary, found_in
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn

@@ -5,7 +5,7 @@
 """A retention is set as a whole, but drops no key that somebody else has set."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Team
 
 ALL = ("storage", "backup")

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_rollback import GuestRollback
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.modules.guest_rollback import GuestRollback
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 
 from . import backup_site

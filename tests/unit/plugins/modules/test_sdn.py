@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ConnectionLost
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn import objects, staging
+from ansible_collections.baremetal.proxmox.plugins.module_utils.sdn import objects, staging
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_sdn import EVPN, VNETS, ZONES, files, run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn, network, peers
 from pvestandin import network_sdn

@@ -9,7 +9,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Item
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Item
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_sdn import applied, bad, good, paths, refuse
 

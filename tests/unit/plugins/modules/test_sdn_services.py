@@ -10,7 +10,7 @@ import json
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn import staging
+from ansible_collections.baremetal.proxmox.plugins.module_utils.sdn import staging
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_sdn import applied, bad, good, paths, refuse
 

@@ -7,12 +7,12 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api import permission_cache
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import permission_cache
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.usage import existing_losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.access import Acl
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.jobs import PruneJob, SyncJob
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations import existing_losses
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.access import Acl
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.jobs import PruneJob, SyncJob
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_backup import BackupStandIn
 

@@ -9,9 +9,9 @@ import json
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import sending, server_spool
+from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts.modules.node_alerts import NodeAlerts
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_alerts import NodeAlerts
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import Box
 from pbsstandin import notifications
 from pvestandin import delivery, paths

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.datacenter import (
     DatacenterOptions,
     NodeOptions,
 )

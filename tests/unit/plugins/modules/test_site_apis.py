@@ -9,11 +9,11 @@ import time
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import mail, proof
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.modules import storage_pbs_fingerprint
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health import backup_server
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import storage_pbs_fingerprint
 from ansible_collections.baremetal.proxmox.plugins.module_utils.security import accounts
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import access, servers
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.report import access, servers
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, FakeTransport
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import judged
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import Box

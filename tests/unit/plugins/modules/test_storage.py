@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
 LOCAL = {"storage": "local", "type": "dir", "path": "/var/lib/vz", "content": "iso,vztmpl,backup", "digest": "d1"}

@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import storage_ceph_conf
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.storage_ceph_conf import StorageCephConf
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules import storage_ceph_conf
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules.storage_ceph_conf import StorageCephConf
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
 CONF = "[global]\nms_client_mode = secure\n"

@@ -23,9 +23,9 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.session import HttpSession, Token
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import content_types
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config import content_types
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_storage_table import (
     RELEASES,

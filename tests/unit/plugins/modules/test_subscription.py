@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ConnectionLost
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.subscription import Subscription
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host.modules.subscription import Subscription
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module, started
 
 KEY = "pve2c-0123456789"

@@ -6,8 +6,8 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import task_warnings
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_many_guests import (
     DISK,
     LOCKED,

@@ -13,11 +13,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access import tokens
+from ansible_collections.baremetal.proxmox.plugins.module_utils.access.tokens import Token
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access import tokens
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.tokens import Token
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import records
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import records
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 
 TOKEN = "alice@pve!deploy"

@@ -6,15 +6,16 @@
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import existing, record
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import run as tracker
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.tracking import existing
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.tracking import run as tracker
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import record
 from ansible_collections.baremetal.proxmox.plugins.modules import resources
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import declarations, tracking
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.plain_lists import PLAIN_LISTS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.undeclared import notes
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.plain_lists import PLAIN_LISTS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources import declarations, tracking
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_contract import CASES, DERIVED, Subject
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_absent_items import run_with
 

@@ -7,10 +7,10 @@
 import re
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.masking import HIDDEN
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.secrecy.masking import HIDDEN
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import checkout, tracking
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources import checkout, tracking
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import STEP, Clone
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_withdrawal import (
     ADMIN,

@@ -7,7 +7,7 @@
 import hashlib
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.node_files import NodeFiles
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.node_files import NodeFiles
 from pvestandin.storage import imports
 
 from .team_site import Team

@@ -20,18 +20,19 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts.proof import Proof
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors, url_secrets
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Change, Present, declared
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recorder, store
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Origin
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.secrecy import url_secrets
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Change, Present, declared
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import confidential
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources as gather
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.history import reading, recorder, store
+from ansible_collections.baremetal.proxmox.plugins.module_utils.history.events import Origin
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources, resources_info
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import patch
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather.phases import patch
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import SPECS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.tests import canaries
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_resources, test_secrets_covered

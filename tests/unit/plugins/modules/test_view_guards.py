@@ -7,11 +7,11 @@
 import time
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.modules.guest_backup import GuestBackup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ConnectionLost
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_backup import GuestBackup
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 
 from .every_module import fixture_rack  # noqa: F401

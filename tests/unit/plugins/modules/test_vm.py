@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import FILES, ISO
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from pvestandin import guests

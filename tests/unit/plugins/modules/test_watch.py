@@ -219,7 +219,7 @@ def test_maintenance_excuses_only_its_node(rack):
 
 
 def test_the_program_has_the_modules_that_are_imported_late():
-    assert {"collection/ceph/info.py", "collection/node/hardware/smart.py"} <= watch_setup.sources().keys()
+    assert {"collection/ceph/info.py", "collection/hardware/smart.py"} <= watch_setup.sources().keys()
 
 
 def test_a_shutdown_is_silent(rack):

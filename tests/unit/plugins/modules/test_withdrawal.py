@@ -13,16 +13,17 @@ import pytest
 import yaml
 from ansible import template
 from ansible.utils.vars import load_extra_vars
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall import lockout, rules
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall import lockout, rules
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import record
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import resources as phase
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import security, tracking
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.model import Call
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources import tracking
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources.phases import resources as phase
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.security.phases import security
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping.subjects import reduced
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.model import Call
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Clone, Team, vms
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_node_security import key
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_tracking import Site

@@ -4,7 +4,7 @@
 
 """A cluster that is in service, and the plans of changes to it."""
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.all import RESOURCES
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_planned_changes import compared
 

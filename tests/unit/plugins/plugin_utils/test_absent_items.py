@@ -8,11 +8,11 @@ import json
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import ceph, ceph_gateways
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.model import Call
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.phases import ceph, ceph_gateways
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.presence import LISTS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.presence import LISTS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.model import Call
 from ansible_collections.baremetal.proxmox.tests.unit.validate_in_process import judge
 
 STEPS = (

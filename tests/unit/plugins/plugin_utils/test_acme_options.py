@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import ACME_DOMAINS
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.datacenter import ACME_DOMAINS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.certificates.acme import node_options
 
 

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval_rules as rules
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.approval import unapproved
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.covering import covers

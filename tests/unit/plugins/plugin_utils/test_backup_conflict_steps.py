@@ -6,8 +6,9 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup, backup_server
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.phases import backup
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.pbs.phases import backup_server
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 
 STORAGE = {"storage": "pbs", "host": "pbs1", "datastore": "store1", "namespace": "rack"}
 BY_HAND = {"storage": "vault", "type": "pbs", "server": "192.0.2.20", "datastore": "store1", "username": "a@pbs"}

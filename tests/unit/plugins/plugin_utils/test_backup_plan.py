@@ -21,7 +21,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.definiti
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.observed import Observed
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.plan import plan_backups
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.storages import read_storages
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import Values
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import Values
 
 STORAGE = {"storage": "pbs", "host": "pbs1", "datastore": "store1", "namespace": "site/rack"}
 KEY = {"kdf": None, "data": "canary-key", "fingerprint": "e5:99"}

@@ -8,8 +8,8 @@ import json
 import subprocess
 from pathlib import Path
 
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.model import SITE_PLAYBOOK
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import catalog, other_playbooks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.model import SITE_PLAYBOOK
 
 IMPORTER = Path("playbooks/callback_plugins/baremetal_proxmox_imports.py")
 # Prints what the main process of Ansible has imported when a play starts
@@ -22,7 +22,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_TYPE = "aggregate"
 
     def v2_playbook_on_play_start(self, play):
-        names = [name.rpartition(".")[2] for name in sys.modules if ".plugin_utils.phases." in name]
+        names = [name.rpartition(".")[2] for name in sys.modules if ".phases." in name]
         print(play.name, "has", sorted({"accept", "ceph", "recover", "upgrade"}.intersection(names)))
 """
 

@@ -9,7 +9,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.findings import examine_ceph
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.layout import Daemons
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.summary import summary_lines
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.summary import summary_lines
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.cephs import check, healthy, osd
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
 

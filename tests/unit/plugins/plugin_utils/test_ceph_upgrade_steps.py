@@ -5,8 +5,8 @@
 """What ceph_upgrade.yml refuses before it asks Ceph."""
 
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 
 
 def test_all_nodes_are_required():

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.change_summary import LEGEND, plan_summary
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.report.change_summary import LEGEND, plan_summary
 
 
 def change(host: str, what: str, *effects: str, step: str = "host") -> dict[str, Any]:

@@ -8,11 +8,11 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.layout import Daemons, Layout, Networks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.members import Members
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.plan import plan_ceph
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import guest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import POSTPONED, SEEN, Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.phases import guest
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.summary import summary_lines
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison, outlook
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.summary import summary_lines
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import POSTPONED, SEEN, Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_members import (
     NODES,
     TOKEN,

@@ -1,7 +1,7 @@
 """Ansible sends a module with the files that its import statements name, and without those that it imports by name."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping import sources
 
 

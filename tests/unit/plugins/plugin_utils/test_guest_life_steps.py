@@ -6,7 +6,7 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import DESTROYS, Change
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.covering import covers
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page

@@ -7,10 +7,10 @@
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import guest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.phases import guest
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import tasks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 
 VARIABLES = {
     "inventory_hostname": "pve1",

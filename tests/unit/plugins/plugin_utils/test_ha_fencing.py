@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.cluster.fencing import watchdog_finding
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ha.fencing import watchdog_finding
 
 
 def test_fencing() -> None:

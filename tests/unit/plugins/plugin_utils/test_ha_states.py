@@ -7,9 +7,9 @@
 import json
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.model import Problem
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.model import Problem
 from ansible_collections.baremetal.proxmox.tests.unit.validate_in_process import judge
 
 from .test_absent_items import GUEST, run_with

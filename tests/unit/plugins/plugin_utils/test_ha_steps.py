@@ -6,8 +6,8 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import SEEN, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import SEEN, Run
 
 NODE = {"watchdogs": [{"driver": "ipmi_watchdog", "active": True}], "proxmox": {"installed": True}}
 

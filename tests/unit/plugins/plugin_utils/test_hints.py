@@ -11,14 +11,14 @@ import re
 from pathlib import Path
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import variables
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Present, Wanted
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.plan import Planner
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import consents, hints
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.model import Call
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Present, Wanted
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.plan import Planner
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import SPECS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import consents, hints
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.model import Call
 
 PLUGINS = Path(__file__).parents[4] / "plugins"
 

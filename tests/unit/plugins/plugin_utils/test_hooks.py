@@ -10,11 +10,12 @@ import yaml
 from ansible.errors import AnsibleLookupError
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup_server, hooks
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import SEEN
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import POSITION
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.phases import hooks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import SPECS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.pbs.phases import backup_server
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import catalog, comparison, tasks
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import SEEN
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ill_cluster import WELL, run
 from validate_in_process import judge
 

@@ -8,11 +8,12 @@ import base64
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import enterprise
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import base, ceph_cluster
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import READ, Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.debian import PBS, PVE
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import enterprise
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.apt.debian import PBS, PVE
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.phases import ceph_cluster
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.host.phases import base
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import READ, Run
 
 OFFICIAL = "https://enterprise.proxmox.com/debian/pve"
 

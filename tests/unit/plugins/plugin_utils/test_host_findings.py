@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.host.findings import Candidate, host_problems
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.apt.findings import Candidate, host_problems
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import installed, node
 
 URL = "http://download.proxmox.com/debian/pve"

@@ -7,13 +7,14 @@
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health import ceph as ceph_health
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph import checks as ceph_checks
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import ceph as ceph_phase
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import guest, ha
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import POSTPONED, SEEN, Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.phases import ceph as ceph_phase
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.phases import guest
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ha.phases import ha
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import postponement
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import POSTPONED, SEEN, Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
 
 NODES, OFF = ["pve1", "pve2", "pve3"], {"unreachable": True, "msg": "No route to host"}

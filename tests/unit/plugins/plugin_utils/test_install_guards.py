@@ -11,9 +11,9 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.action import install_check
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import install
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install.phases import install
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 
 SILENT = "ssh: connect to host pve1 port 22: Connection timed out"
 CLOSED = "ssh: connect to host pve1 port 22: Connection refused"

@@ -7,8 +7,8 @@
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 
 
 def run(**variables):

@@ -14,7 +14,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import inventory_files as files
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.raw import plain
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.raw import plain
 
 
 def machine(inventory_name: str, connection: dict[str, Any] | None = None, **found: Any) -> files.Machine:

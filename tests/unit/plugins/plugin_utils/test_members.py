@@ -6,10 +6,10 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import SEEN, Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.summary import summary_lines
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.summary import summary_lines
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import SEEN, Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
 
 NODES, OFF, READ = ["pve1", "pve2", "pve3"], {"unreachable": True}, "__pve_members_read"

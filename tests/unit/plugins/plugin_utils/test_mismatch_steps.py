@@ -7,9 +7,10 @@
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Consumer, Policy
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_storage import NodeStorage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules.node_storage import NodeStorage
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hints, verify_disks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.phases import verify_disks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import hints
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Team
 
 from .test_storage_steps import POOL, calls, host

@@ -6,9 +6,9 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION, STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import POSITION, STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 
 
 def problems(member_of, *, due=True, **inventory):

@@ -6,11 +6,11 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.debian import PYTHON
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.apt.debian import PYTHON
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import POSITION
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import catalog
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
 
 STEPS = catalog.load_all().steps

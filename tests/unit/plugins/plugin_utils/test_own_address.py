@@ -5,7 +5,7 @@
 """Which step moves pve1 to a new management address."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import POSITION
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import member
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_networking_steps import step
 

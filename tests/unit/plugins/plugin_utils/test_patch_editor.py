@@ -11,9 +11,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.patch import unified
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.patch.document import Document, Kept, Spot
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.patch.editor import Editor
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather.patch import unified
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather.patch.document import Document, Kept, Spot
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather.patch.editor import Editor
 
 TEXT = """\
 top:  # - a: b, c

@@ -8,16 +8,17 @@ import json
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.all import RESOURCES
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import debian, resources
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.apt import debian
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, comparison, tasks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import complete, line, remark
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.schedule import Schedule
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.resources.phases import resources
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 
 
 def vm(action="update", old=None, new=None, effects=(), name="erp", host="pve1"):

@@ -6,18 +6,15 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.certificates import converge
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import changes
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.details import describe_change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.images import GuestImage
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.planning.restarts import (
-    list_waiting,
-    may_wait,
-)
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.jobs import SyncJob
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.words.details import describe_change
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions import changes
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.images import GuestImage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.planning.restarts import list_waiting, may_wait
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.jobs import SyncJob
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import stored
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.approval import unapproved
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line

@@ -10,11 +10,11 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import awaited
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, comparison, tasks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line, remark
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 
 NODE = {"node": {"cluster": {"member": True}}}
 FAILED = {"problems": [{"host": "pve1", "sentence": "pve1: memory: expected at least 2 GiB, found 1 GiB"}]}

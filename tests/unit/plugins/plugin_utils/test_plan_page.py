@@ -8,15 +8,16 @@ import os
 import re
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import changes, wording
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.details import describe_change
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import wording
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.words.details import describe_change
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions import changes
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Resource
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import guest_system
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.host.phases import guest_system
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page

@@ -6,16 +6,16 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.configuration import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Command
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.configuration import (
     Configuration,
     Refresh,
     Setting,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.members import Members
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common import repeats
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, stored, tasks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line
 

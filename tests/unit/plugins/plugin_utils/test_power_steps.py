@@ -9,8 +9,8 @@ import socket
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 
 NODES = ["pve1", "pve2", "pve3"]
 HOSTS = [*NODES, "pbs1", "s3"]

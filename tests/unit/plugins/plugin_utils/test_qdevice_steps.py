@@ -5,9 +5,9 @@
 """A QDevice stays while a node is taken back, and is set up again afterwards."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import cluster, qdevice
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import POSTPONED, READ, SEEN
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.cluster.phases import cluster, qdevice
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import POSTPONED, READ, SEEN
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_members import alone, node, run
 
 ADDRESS = "192.0.2.20"

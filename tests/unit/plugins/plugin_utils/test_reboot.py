@@ -6,8 +6,8 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 
 DEBIAN = {"running": "6.12.1-amd64", "proxmox": False, "installed_proxmox": ["6.17.2-pve"]}
 KERNEL, SETTING = "reboot into the Proxmox kernel", "reboot for cmdline"

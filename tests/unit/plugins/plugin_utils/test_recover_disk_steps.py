@@ -6,15 +6,12 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import (
-    ceph,
-    preflight,
-    recover,
-    recover_ceph,
-    storage,
-)
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.phases import ceph
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.preflight.phases import preflight
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.recover.phases import recover, recover_ceph
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping import subjects
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.storage.phases import storage
 
 NODES = ["pve1", "pve2", "pve3"]
 POOL = {"name": "tank", "type": "zfs", "devices": ["/dev/disk/by-id/a"]}

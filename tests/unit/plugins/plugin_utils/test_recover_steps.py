@@ -7,10 +7,10 @@
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.cluster.inventory_edits import list_edits
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import rejoining
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import READ, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.updates import request
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import rejoining
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import READ, Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.upgrade import request
 
 NODES = ["pve1", "pve2", "pve3"]
 LOGIN, SITUATION = "__pve_recover_login", "__pve_recover_situation"

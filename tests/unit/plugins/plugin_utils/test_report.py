@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Policy
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import document
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.report import document
 
 from .cephs import healthy
 from .nodes import member

@@ -8,11 +8,11 @@ import json
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.phases import survivors
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.storages import Server, Storage
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.survivors import Survivors
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import survivors
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import READ, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import READ, Run
 
 INVENTORY = {
     "pve_guests": [

@@ -10,8 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import watch_setup
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import planned
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch, planned
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping import launcher, sources, subjects
 
 PLUGINS = Path(sources.__file__).parents[2]
@@ -27,9 +26,9 @@ def plan_code(*names):
 @pytest.mark.parametrize(
     ("names", "most_lines", "foreign"),
     [
-        (NODE, 22_000, ("resources.guests", "resources.access", "resources.sdn", "resources.pbs", "resources.ha")),
-        (SERVER, 14_000, ("resources.guests.vm", "resources.sdn", "resources.firewall", "ceph.mon", "cluster.join")),
-        ("guest_system", 11_000, ("resources.guests", "resources.pbs", "ceph", "cluster")),
+        (NODE, 22_000, ("guests.", "access.", "sdn.", "pbs.", "ha.")),
+        (SERVER, 14_000, ("guests.vm", "sdn.", "firewall.", "ceph.mon", "cluster.join")),
+        ("guest_system", 11_000, ("guests.", "pbs.", "ceph.", "cluster.")),
     ],
     ids=["node", "server", "guest"],
 )
@@ -48,8 +47,18 @@ def test_tracked_kinds_bring_what_their_files_import(kind):
 
 @pytest.mark.parametrize(("name", "is_needed"), [("guest_system", False), ("pbs_user", True), ("ha", True)])
 def test_only_resources_bring_their_engine(name, is_needed):
-    engine = {"module_utils.resources.run", "module_utils.resources.relations.prediction", "module_utils.core.plan"}
+    engine = {
+        "module_utils.resources.run",
+        "module_utils.resources.relations.prediction",
+        "module_utils.definitions.plan",
+    }
     assert engine & plan_code(name).keys() == (engine if is_needed else set())
+
+
+def test_files_that_a_comparison_leaves_out_exist():
+    names = subjects._unused("planned_changes", {"steps": []})
+    assert names
+    assert [name for name in names if not (PLUGINS / f"{name.replace('.', '/')}.py").exists()] == []
 
 
 def test_modules_without_work_are_left_out():
@@ -67,7 +76,7 @@ def test_each_name_brings_what_the_host_imports_for_it():
     for name, place in batch.DEFINITIONS.items():
         places = (place, batch._imported(place).runner)
         assert list(subjects._files({name: {}})) == [f"module_utils.{one.rpartition('.')[0]}" for one in places]
-    assert {"module_utils.resources.ha.objects", "module_utils.resources.ha.placement"} <= plan_code("ha").keys()
+    assert {"module_utils.ha.objects", "module_utils.ha.placement"} <= plan_code("ha").keys()
 
 
 def statements(node):
@@ -101,6 +110,6 @@ def test_programs_that_modules_install_arrive_unchanged():
     """Otherwise, site.yml and a direct call would replace each other's copy."""
     files = plan_code("node_alerts", "file_backup", "node_network")
     watch = [path.removeprefix("collection/") for path in watch_setup.sources() if path != "__main__.py"]
-    for path in (*watch, "node/file_backup_runner.py", "network/guard.py"):
+    for path in (*watch, "api/file_backup_runner.py", "network/guard.py"):
         name = path.removesuffix(".py").replace("/", ".")
         assert files[f"module_utils.{name}"] == (PLUGINS / "module_utils" / path).read_text()

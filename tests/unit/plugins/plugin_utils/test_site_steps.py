@@ -11,15 +11,12 @@ import subprocess
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import (
-    backup_server,
-    hints,
-    inner_servers,
-    server_guest,
-)
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Host, Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.phases import inner_servers
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.pbs.phases import backup_server, server_guest
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import postponement
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import hints
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Host, Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import certificate
 
 ADDRESSES = {"pve1": "192.0.2.11", "pve2": "192.0.2.12", "pbs1": "192.0.2.31"}

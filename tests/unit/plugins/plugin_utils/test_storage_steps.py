@@ -6,9 +6,10 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hints, storage
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION, STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import POSITION, STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import hints
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.storage.phases import storage
 
 POOL = {"name": "tank", "type": "zfs", "devices": ["/dev/disk/by-id/a"]}
 GROUP = {"name": "guests", "wwid": "3600144f028f88a0000005037a95d0001"}

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from ansible import context
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import Values
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import Values
 from awx_job import extra_vars, handed_over
 
 

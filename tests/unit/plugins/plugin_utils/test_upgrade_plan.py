@@ -13,11 +13,11 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, tasks, updates
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.updates import request
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.upgrade import request
 from awx_job import ROOT, WORKFLOW, handed_over, launch
 
 KERNEL = "proxmox-kernel-6.8.12-9-pve-signed"

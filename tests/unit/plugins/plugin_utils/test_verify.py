@@ -7,8 +7,8 @@ from __future__ import annotations
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Consumer
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.findings import examine_cluster
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.summary import summary_lines
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.findings import examine_cluster
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.summary import summary_lines
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.nodes import BARE, installed, member, node
 
 

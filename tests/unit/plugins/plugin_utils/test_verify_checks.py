@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.checks import findings
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.document import Readings
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.phases import verify
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.report.checks import findings
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.report.document import Readings
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 
 from .test_power_steps import Hostvars
 from .test_report import guest, rack, report

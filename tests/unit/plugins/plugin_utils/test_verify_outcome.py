@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Fault
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.problem import Problem, reason_for
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.rows.storages import inactive
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.outcome import outcome_of
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.outcome import outcome_of
 
 
 def problem(key, kind, *causes):

@@ -5,7 +5,7 @@
 """A week's changes, as today's code plans them. 0.7.0 has planned the same for tests/stored/0.7.0/plan-of-a-week."""
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes_in
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.network.test_change import World
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn

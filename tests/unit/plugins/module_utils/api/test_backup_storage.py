@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import backup_storage
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import AuthError, ConnectionLost
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 
 ASKED = {"storage": "pbs", "server": "2001:db8::5", "port": 8007, "username": "rack@pbs!pbs", "fingerprint": "AA:BB"}
 DEFINED = [{"storage": "local"}, {"storage": "pbs", "encryption-key": "e5:99"}]

@@ -12,7 +12,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.direct impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.session import HttpSession, Ticket
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.certificates import TrustError, fingerprint
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.certificates import TrustError, fingerprint
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.api.tls_server import (
     Server,
     answer,

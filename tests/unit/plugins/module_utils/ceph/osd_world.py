@@ -17,10 +17,10 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_osd import CephOsd
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd.run import OsdRun
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, CliError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
-from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_osd import CephOsd
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands
 
 from ..fake_api import FakeClient, run_module
 from ..node.hardware.world import MIB, Tools, Tree

@@ -14,7 +14,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import conf
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.node import CephNode
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands, machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands, machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
 

@@ -24,8 +24,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
     ProxmoxError,
     Timeout,
 )
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Unreadable
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import change
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Unreadable
 
 from .world import FINGERPRINT, KEY, Call, World, conf, peer
 

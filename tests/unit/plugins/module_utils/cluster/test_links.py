@@ -19,8 +19,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import l
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.corosync import parse_conf
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors, reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands, files
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands, files
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import with_effects
 
 NODES = {"pve1": 1, "pve2": 2, "pve3": 3}

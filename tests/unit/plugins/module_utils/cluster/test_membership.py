@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import membership
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine, Unreadable
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine, Unreadable
 
 from .test_corosync import DEBIAN, QUORUM
 from .world import KEY, World, conf, sha

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import peer as cluster_peer
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import AuthError, InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.certificates import TrustError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.certificates import TrustError
 
 from .world import FINGERPRINT, KEY, Call, World, conf, encoded, sha
 

@@ -23,8 +23,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.peer imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.plan import ClusterSettings, Link
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import machine as node_machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import machine as node_machine
 
 KEY = bytes(range(256))
 OTHER_KEY = bytes(reversed(range(256)))

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.calendar import is_event
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.calendar import is_event
 
 EVENTS = [
     "mon,tue,wed,thu,fri",

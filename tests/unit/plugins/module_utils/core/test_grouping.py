@@ -9,7 +9,6 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import judge
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Finding
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.grouping import (
     Sentence,
@@ -17,6 +16,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.grouping im
     grouped,
     lines,
 )
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import judge
 
 
 def about(count, problem="slow", *, warning=True):

@@ -9,8 +9,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import kinds as n
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Invalid
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions import kinds as n
 
 # kind, canonical form, what is written, forms that mean the same
 SAME = [

@@ -11,7 +11,7 @@ import json
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.masking import Module, masked
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.secrecy.masking import Module, masked
 from known_secrets import WITH_INVOCATION
 
 MASK = "(hidden)"

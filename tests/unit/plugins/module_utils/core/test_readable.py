@@ -10,14 +10,14 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Event, Origin
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.readable import describe_line
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.words.readable import describe_line
+from ansible_collections.baremetal.proxmox.plugins.module_utils.history import reading
+from ansible_collections.baremetal.proxmox.plugins.module_utils.history.events import Event, Origin
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.task_output import STEP, TaskOutput
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.report import history
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.report.change_summary import plan_summary
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import complete
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import history
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.change_summary import plan_summary
 
 
 @pytest.mark.parametrize(

@@ -10,8 +10,8 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds import BOOL, INT, SET
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.kinds import BOOL, INT, SET
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import (
     Field,
     Reference,
     Resource,

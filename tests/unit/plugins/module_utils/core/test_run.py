@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ConnectionLost
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds import BOOL, SET
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Field, Resource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.kinds import BOOL, SET
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.resource import Field, Resource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import run as core_run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import is_unapplied, run_module

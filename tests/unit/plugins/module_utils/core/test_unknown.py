@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import unknown
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Wanted, read_present
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.plan import Planner
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import DatacenterOptions
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.mappings import HardwareMapping
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.datastores import Datastore
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn.fabrics import Fabric
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn.objects import Subnet
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.datacenter import DatacenterOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.mappings import HardwareMapping
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions import unknown
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Wanted, read_present
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.plan import Planner
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.resources.datastores import Datastore
+from ansible_collections.baremetal.proxmox.plugins.module_utils.sdn.fabrics import Fabric
+from ansible_collections.baremetal.proxmox.plugins.module_utils.sdn.objects import Subnet
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
 
 RANGE = "end-address=10.0.0.9,start-address=10.0.0.1"
 

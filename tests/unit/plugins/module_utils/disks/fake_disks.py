@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import Any, cast
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd.disks import Disk
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.file_systems import FileSystem
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command, Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Command, Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.file_systems import FileSystem
 
 A, B, C, D = (f"/dev/disk/by-id/ata-{letter}" for letter in "ABCD")
 KERNEL = {A: "/dev/sdb", B: "/dev/sdc", C: "/dev/nvme0n1", D: "/dev/sdd"}

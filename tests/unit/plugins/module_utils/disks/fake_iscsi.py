@@ -10,8 +10,8 @@ import shutil
 from pathlib import Path
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 
 CREDENTIALS = ("username", "password", "username_in", "password_in")
 LINK = "/etc/systemd/system/multi-user.target.wants/baremetal-iscsi-login.service"

@@ -9,8 +9,8 @@ from __future__ import annotations
 from pathlib import Path
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.disks.fake_disks import listing
 
 INHERITED = {

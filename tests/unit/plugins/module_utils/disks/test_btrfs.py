@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd.disks import Disk
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.converge import create, plan
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.converge import create, plan
 
 from .fake_disks import A, B, FakeApi, FakeDisks, disk, one, wanted
 

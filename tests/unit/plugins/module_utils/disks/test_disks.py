@@ -12,14 +12,14 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd.disks import Disk
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError, TaskError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.converge import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.converge import (
     create,
     plan,
     publish,
     storages,
     unlisted,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.file_systems import check
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.file_systems import check
 
 from .fake_disks import A, B, C, FakeApi, FakeDisks, disk, in_pool, mounted, one, tree, vdev, wanted
 

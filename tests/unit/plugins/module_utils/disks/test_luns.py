@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import converge as disks
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import converge as disks
 
 from .fake_disks import A, FakeApi, FakeDisks, disk, one
 

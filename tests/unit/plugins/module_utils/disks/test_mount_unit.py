@@ -6,7 +6,7 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.converge import plan
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.converge import plan
 
 from .fake_disks import FakeApi, Shelf, one, wanted
 

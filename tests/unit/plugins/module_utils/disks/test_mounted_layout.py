@@ -5,7 +5,7 @@
 """A type or a RAID level that an existing file system lacks is reported."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.converge import plan
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.converge import plan
 
 from .fake_disks import A, B, FakeApi, FakeDisks, disk, mounted, one, wanted
 

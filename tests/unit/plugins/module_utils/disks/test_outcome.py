@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Declared
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.outcome import run_steps
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.outcome import run_steps
 
 
 def test_no_further_disk_is_touched_without_a_controller(lose_controller):

@@ -9,10 +9,10 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import shared_lvm
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import storage as gather
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware import lvm
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware import lvm
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import shared_lvm
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
 
 from ..node.hardware import world

@@ -9,10 +9,10 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, InputError, NotInstalled
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import converge
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.file_systems import FileSystem
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.take_back import LIST
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import converge
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.file_systems import FileSystem
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.take_back import LIST
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
 
 from .fake_disks import FOREIGN, A, B, FakeApi, Shelf, listing, one, wanted

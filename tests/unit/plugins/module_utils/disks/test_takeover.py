@@ -6,8 +6,8 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import converge as module
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.takeover import LOOK
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import converge as module
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.takeover import LOOK
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
 
 from .fake_disks import FOREIGN, A, B, FakeApi, Shelf, datasets, listing, one, wanted

@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.converge import create, plan
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.zfs import health
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware.zfs import health
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.converge import create, plan
 
 from .fake_disks import A, B, C, D, FakeApi, FakeDisks, disk, gone, in_pool, mounted, one, tree, vdev, wanted
 

@@ -6,8 +6,8 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.converge import create, plan
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.file_systems import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.converge import create, plan
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.file_systems import (
     DATASTORE_SPEC,
     FileSystem,
     check,

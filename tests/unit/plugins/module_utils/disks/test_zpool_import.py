@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import converge as module
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import converge as module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
 
 from .fake_disks import FOREIGN, IN_USE, A, B, FakeApi, Shelf, layout, listing, tree

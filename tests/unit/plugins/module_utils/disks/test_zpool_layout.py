@@ -5,7 +5,7 @@
 """A RAID level or an ashift that an existing pool lacks is reported."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.converge import plan
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.converge import plan
 
 from .fake_disks import link
 from .test_zpool_extension import item, pool, shelf

@@ -15,11 +15,11 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import c
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import ha
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import host as gather_host
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host import settings
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host.options import HostOptions, map_variables
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.configuration import Configuration
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.node import NodeNetwork
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import settings
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.configuration import Configuration
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.options import HostOptions, map_variables
 
 from ..cluster.world import Call, conf
 from ..network.test_change import Fake

@@ -7,9 +7,9 @@
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import converge as module
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import storage
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import converge as module
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import inventory_files
 from validate_in_process import judge
 

@@ -9,11 +9,11 @@ import pkgutil
 from dataclasses import replace
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.config import Section
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import CONTAINER, VM, Guest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.options import parse_options
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import checks
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.checks import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.config import Section
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.guest import CONTAINER, VM, Guest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.options import parse_options
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import checks
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.checks import (
     addresses,
     boot_order,
     clones,
@@ -33,13 +33,10 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
     unused_options,
     volumes,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.planning.clone_route import CloneRoute
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.planning.plan import (
-    CloneSource,
-    GuestPlan,
-)
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading.settings import GuestState
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.planning.clone_route import CloneRoute
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.planning.plan import CloneSource, GuestPlan
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.reading.settings import GuestState
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_view import view_of
 
 WEB = Guest("100", VM, "pve1", "web")

@@ -11,19 +11,19 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.datasets.users import list_host_paths
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import devices
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.config import GuestConfig, Section
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import VM, Guest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss.copies import list_data_disks
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups import gaps
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.saved import Saved
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config import devices
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.config import GuestConfig, Section
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.guest import VM, Guest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import rollback
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.migration_plan import Migration
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.copies import list_data_disks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import attached, guest_references
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups import gaps
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups.saved import Saved
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import rollback
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.migration_plan import Migration
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations.equipment import Equipment
-from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.space import Layout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.space import Layout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.datasets.users import list_host_paths
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view import volume_users
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_view import view_of
 
@@ -106,7 +106,7 @@ def test_no_reader_knows_another_bus():
 def test_one_edit_teaches_every_reader_a_bus(tmp_path):
     root = tmp_path / "ansible_collections/baremetal/proxmox"
     shutil.copytree(Path(devices.__file__).parents[2], root / "plugins", ignore=shutil.ignore_patterns("__pycache__"))
-    file = root / "plugins/module_utils/guests/devices.py"
+    file = root / "plugins/module_utils/guest_config/devices.py"
     file.write_text(file.read_text().replace('DISK_BUSES = ("ide",', 'DISK_BUSES = ("quantum", "ide",'))
     program = (
         f"import json, runpy, sys; sys.path[:0] = [{str(tmp_path)!r}]; test = runpy.run_path({__file__!r});"

@@ -6,11 +6,11 @@
 
 import apidoc
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Change, Present
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Invalid
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.checks.values import check_values
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Change, Present
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.checks.values import check_values
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 
 VM, CT = VirtualMachine(), Container()
 # Other checks have these, or they are no options

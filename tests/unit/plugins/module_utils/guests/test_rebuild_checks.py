@@ -6,22 +6,16 @@
 
 from dataclasses import replace
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Present, Wanted
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.replication.copies import Replica
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import VM, Guest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.options import GuestOptions
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.storages import (
-    FreeSpace,
-)
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.planning.plan import GuestPlan
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild import (
-    guards,
-    new_volumes,
-    supplies,
-)
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild.attachments import Ties
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild.journal import Entry, Rebuild
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.replication.copies import Replica
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Present, Wanted
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.guest import VM, Guest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.options import GuestOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.storages import FreeSpace
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.planning.plan import GuestPlan
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.rebuild import guards, new_volumes, supplies
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.rebuild.attachments import Ties
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.rebuild.journal import Entry, Rebuild
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view.replication import Job
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_view import view_of
 

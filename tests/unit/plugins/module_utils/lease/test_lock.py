@@ -18,7 +18,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import lock
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import PATH, Disruption, Holder, Record
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common import runs
 
 FORK = multiprocessing.get_context("fork")

@@ -11,15 +11,15 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors, reader
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.option import read_options
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import read_options
+from ansible_collections.baremetal.proxmox.plugins.module_utils.interfaces import file
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import change as network_change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import guard as network_guard
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import nics, node, transaction
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.options import NetworkOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.ping import Pinger, Target
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.interfaces import file
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.modules import node_network
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 from contracts.recording import recorded

@@ -10,11 +10,11 @@ import json
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.option import read_options
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import read_options
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Hangs, Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.change import NetworkChange
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces.plan import gather_interfaces
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.options import NetworkOptions
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Hangs, Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.network.test_change import FILE, LINKS, World
 
 STANZAS = """

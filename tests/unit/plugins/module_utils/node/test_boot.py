@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.option import read_options
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import boot
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.boot import KernelParameters
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.kernel_settings import CommandLine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.options import HostOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import read_options
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host import boot
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host.boot import KernelParameters
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host.kernel_settings import CommandLine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host.options import HostOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 
 from ..cluster.world import FakeCli
 

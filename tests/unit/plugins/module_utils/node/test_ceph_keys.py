@@ -8,10 +8,10 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import status
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph_keys
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.filesystems import CephFs
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.pools import CephPool
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import ceph_keys
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.filesystems import CephFs
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.resources.pools import CephPool
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.resources.storage import Storage
 
 
 @pytest.mark.parametrize("resource", [Storage, CephPool, CephFs])

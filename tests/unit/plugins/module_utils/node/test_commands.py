@@ -9,7 +9,7 @@ import sys
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, NotInstalled, Timeout
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands
 
 PYTHON = commands.Command((sys.executable, "-c"), ("script",), rest="words")
 FAILING = commands.Command((sys.executable, "-c"), ("script",), ok=(0, 3))

@@ -13,15 +13,15 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import configuration
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.configuration import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import configuration
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Command
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.configuration import (
     Refresh,
     RuntimeChange,
     Setting,
     Symlink,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 
 from ..cluster.world import Call, FakeCli
 

@@ -5,7 +5,7 @@
 """Only Debian's repositories get additional components."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import apt_sources, debian_archive
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import apt_sources, debian_archive
 
 URI = "https://user:secret@packages.example.com:8443/my_own/debian"
 PLAIN = f"deb {URI} trixie main"

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.files import draft, write
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.files import draft, write
 
 
 def opened(_path: str) -> list[str]:

@@ -9,9 +9,9 @@ import signal
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import hangs
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import hangs
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Command
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 
 
 def dead_mount(_path):

@@ -6,9 +6,9 @@ import ipaddress
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import settings
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.options import HostOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host import settings
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host.options import HostOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 
 OWN = "127.0.0.1 localhost\n10.2.0.5 oak.example.org oak\n"
 

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import certificates
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import machine as node_machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import certificates
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import machine as node_machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 
 from ..cluster.world import Call, FakeCli
 

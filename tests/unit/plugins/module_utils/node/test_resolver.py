@@ -9,7 +9,7 @@ import threading
 import time
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import resolver
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import resolver
 
 
 def test_forward(monkeypatch: pytest.MonkeyPatch) -> None:

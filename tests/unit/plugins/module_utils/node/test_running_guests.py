@@ -8,12 +8,12 @@ import os
 import shutil
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import running_guests
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine, NotMounted
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.running_guests import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health import running_guests
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health.running_guests import (
     RunningGuest,
     list_stray_guests,
 )
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine, NotMounted
 from pvestandin import guest_processes, paths
 
 PID_FILE = "/var/run/qemu-server/100.pid"

@@ -12,11 +12,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError, ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.option import read_options
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import settings as node_settings
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.configuration import Configuration
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.options import HostOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import read_options
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host import settings as node_settings
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host.options import HostOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.configuration import Configuration
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 
 from ..cluster.world import Call, FakeCli
 

@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.stored import Stored
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.stored import Stored
 
 
 @dataclass

@@ -16,9 +16,9 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd import disk_safety
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import configuration, files
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import guard
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import configuration, files
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 
 
 class Module:

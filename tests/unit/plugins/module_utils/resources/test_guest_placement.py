@@ -9,11 +9,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import VM
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.options import parse_options
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.placement import Placement
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.planning.nodes import choose_nodes
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.planning.plan import GuestPlan
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.guest import VM
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.options import parse_options
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.placement import Placement
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.planning.nodes import choose_nodes
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.planning.plan import GuestPlan
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_view import view_of
 
 GIB = 2**30

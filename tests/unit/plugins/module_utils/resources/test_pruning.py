@@ -9,8 +9,8 @@ from __future__ import annotations
 from datetime import date
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.calendar import Event
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations.pruning import Job, Remains, remains
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.pruning import Job, Remains, remains
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.calendar import Event
 
 
 @pytest.mark.parametrize(

@@ -14,9 +14,9 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import TaskError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import storage_types
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.devices import Disk
-from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.volume_id import VolumeId
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config import storage_types
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.devices import Disk
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guest_config.volume_id import VolumeId
 
 ANSWERS = [json.loads(line) for line in Path(__file__).with_name("storage_plugins_9.2.jsonl").read_text().splitlines()]
 LOCAL = [one for one in ANSWERS if "targets" in one]

@@ -9,7 +9,7 @@ from __future__ import annotations
 import random
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.accept import frames
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.interfaces import stack
+from ansible_collections.baremetal.proxmox.plugins.module_utils.interfaces import stack
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept import stages
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept.model import Node, Rack, Settings
 from pve_rehearsal.rack.metal.switch import Port, Switch

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware.disks import parse_smart
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware.disks import parse_smart
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept.model import Limits
 
 from .racks import bond, findings, interfaces, node, rack, run, stage

@@ -7,8 +7,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept import cabling, segments
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept.wiring import Wiring
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept.cables import cabling, segments
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept.cables.wiring import Wiring
 
 from .racks import SWITCH, findings, interfaces, node, rack, run, stage, switch
 

@@ -11,7 +11,8 @@ from collections import defaultdict
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.accept import frames
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept import cabling, link_speeds, network
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept import link_speeds, network
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept.cables import cabling
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept.model import Limits
 
 from .racks import GIB, NICS, findings, rack, run, stage

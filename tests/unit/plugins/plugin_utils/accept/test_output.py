@@ -10,7 +10,7 @@ from xml.etree import ElementTree
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Invalid
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept import earlier, junit, stages
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import page, plots
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.report import page, plots
 
 from .. import test_report
 from .racks import GIB, node, rack, run

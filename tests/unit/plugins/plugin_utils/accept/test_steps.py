@@ -11,8 +11,8 @@ import json
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept import stages
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run, variable_of
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run, variable_of
 
 from .racks import rack
 

@@ -5,9 +5,9 @@
 """NICs that are missing, and bonds below corosync."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware import nics
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.interfaces import stack
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware import nics
+from ansible_collections.baremetal.proxmox.plugins.module_utils.interfaces import stack
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 
 from .racks import Rack
 

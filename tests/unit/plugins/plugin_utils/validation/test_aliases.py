@@ -9,8 +9,8 @@ from __future__ import annotations
 import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import Values
+from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import Values
 from validate_in_process import judge
 
 # The flags are a dictionary by name, not a list of items

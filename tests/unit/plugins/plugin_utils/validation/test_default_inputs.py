@@ -7,8 +7,8 @@
 import pytest
 from ansible import template
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.default_inputs import inputs
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Shared, Values
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.default_inputs import inputs
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import SPECS, Shared, Values
 
 trusted = template.trust_as_template
 VARIABLES = {"name": "pve1", "nodes": ["pve1"], "indirect": ["{{ name }}"], "hostvars": {"pve1": {}}}

@@ -10,16 +10,16 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import variables
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.option import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import (
     options_of,
     read_options,
     read_value,
     spec_of,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.options import HostOptions, SettingsOptions
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.inventory import Inventory, Reader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host.options import HostOptions, SettingsOptions
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.inventory import Inventory, Reader
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import SPECS, Values, arguments
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.rules.options import options
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Values, arguments
 
 PLUGINS = Path(variables.__file__).parents[2]
 # Each option with a check has to accept one of these, and to refuse one

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.inventory import other_names
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.inventory import other_names
 from validate_in_process import judge
 
 DOCS = Path(__file__).parents[5] / "docs"

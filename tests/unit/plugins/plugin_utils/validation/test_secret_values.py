@@ -5,7 +5,7 @@
 """Which values no finding may show."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.raw import secrets
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.raw import secrets
 
 TOKEN = {"tokenid": "bob@pve!laptop", "secret_file": "/etc/pve/priv/laptop.token"}
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.findings import Place
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.specs import NOTHING, Checker
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.specs import NOTHING, Checker
 
 LINKS = {
     "type": "list",

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Finding
+from ansible_collections.baremetal.proxmox.plugins.module_utils.interfaces import file
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces import plan as interfaces
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.interfaces import file
 
 NICS = ["eno1", "eno2", "eno3", "eno4"]
 # as the installer of Proxmox leaves it

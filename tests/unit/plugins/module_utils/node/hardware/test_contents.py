@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, NotInstalled
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware import bluestore, contents, disks, lvm
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware import bluestore, contents, disks, lvm
 
 from . import world
 from .world import MIB, Tree

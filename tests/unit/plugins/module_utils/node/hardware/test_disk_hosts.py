@@ -7,7 +7,7 @@
 import struct
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware import lvm, zfs_label
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware import lvm, zfs_label
 
 
 def string(text):

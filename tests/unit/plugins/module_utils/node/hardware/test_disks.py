@@ -10,7 +10,7 @@ import json
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware import disks
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware import disks
 
 from .world import Tree
 

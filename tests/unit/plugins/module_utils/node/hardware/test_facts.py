@@ -13,10 +13,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware import cpu, nics
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware import facts as hardware_facts
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware import smbios as dmi
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware import cpu, nics
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware import smbios as dmi
+from ansible_collections.baremetal.proxmox.plugins.module_utils.host import facts as hardware_facts
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import machine
 
 from . import machines, world
 from .world import Tree

@@ -5,7 +5,7 @@
 """The wear of SSDs whose firmware counts SSD_Life_Left up or down."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware.disks import parse_smart
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware.disks import parse_smart
 
 A400 = "KINGSTON SA400S37480G"
 

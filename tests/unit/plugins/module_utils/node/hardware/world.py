@@ -18,9 +18,9 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, NotInstalled
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware.devices import Devices
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware.devices import Devices
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 
 IMAGES = Path(__file__).with_name("disk_images")
 MIB = 1 << 20

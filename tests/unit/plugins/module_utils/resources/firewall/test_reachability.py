@@ -11,13 +11,13 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall import lockout
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.reachability import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall import lockout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.reachability import (
     Firewall,
     Node,
     newly_locked_out,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.rules import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.rules import (
     addresses,
     check,
     key,

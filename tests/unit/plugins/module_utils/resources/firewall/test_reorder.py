@@ -12,13 +12,13 @@ from itertools import permutations
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.reorder import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.reorder import (
     RuleEdit,
     combine,
     longest,
     steps,
 )
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.rules import Rule, tidy
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.rules import Rule, tidy
 
 
 def rule(name: str, **more: Any) -> Rule:

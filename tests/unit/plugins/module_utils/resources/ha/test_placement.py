@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha import placement
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ha import placement
 
 GUESTS: list[dict[str, Any]] = [
     {"sid": "vm:110", "max_restart": 3},

@@ -1,0 +1,71 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module C(notification_test)."""
+
+from __future__ import annotations
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ...api.client import CONNECTION_SPEC, Client
+from ...definitions.operation import Operation, Result
+from .. import proof
+
+
+class NotificationTest(Operation):
+    module = "notification_test"
+    arguments = {
+        "targets": {"type": "list", "elements": "str"},
+        "force": {"type": "bool", "default": False},
+        "on_failure": {"type": "str", "choices": ["fail", "warn"], "default": "fail"},
+    }
+    connection = CONNECTION_SPEC
+    planned = True
+    api = True
+
+    def converge(self, module: AnsibleModule) -> Result:
+        return proof.converge(module, Client.from_module)
+
+    documentation = """
+short_description: Send a test message to notification targets
+description:
+  - Has a node send its test message. For a target of the type C(sendmail), it waits until Postfix has
+    delivered it to the next server.
+  - A target that has passed is only tested again when its settings or the relay of Postfix have changed. Disabled targets
+    are skipped.
+extends_documentation_fragment:
+  - baremetal.proxmox.connection
+notes:
+  - With O(api_host), each run tests all targets, and does not wait for Postfix.
+attributes:
+  check_mode:
+    description: Returns the targets that are due, without sending anything.
+    support: full
+  diff_mode:
+    description: Has no differences to return.
+    support: none
+options:
+  targets:
+    description: Names of the targets. Defaults to all that a matcher uses.
+  force:
+    description: Also test targets that have passed, and record nothing.
+  on_failure:
+    description: Whether a message that cannot be sent fails the task.
+"""
+    examples = """
+- name: Test all targets from each node
+  baremetal.proxmox.notification_test:
+    force: true
+"""
+    returns = """
+tested:
+  description: The targets that this run has tested, or would test in check mode.
+  returned: success
+  type: list
+  elements: str
+failures:
+  description: The reason for each target that has failed.
+  returned: always
+  type: dict
+"""

@@ -1,0 +1,125 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module C(guest_migrate). Most refusals only come from the task, so what can be known is asked before any guest moves."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator
+from functools import partial
+from typing import Any
+
+from ..api.connection import Api
+from ..backups.replication.readiness import Readiness
+from ..core.errors import InputError
+from ..core.findings import Finding, missing
+from ..definitions.changes import judge
+from ..guest_config.guest import Guest
+from ..resources.actions import about, find_named
+from ..view.cluster import ClusterView
+from ..view.ha import UNSETTLED
+from . import convoy
+from .migration_plan import Migration, choose_migration, list_refusals
+from .move import await_migration
+from .placement import Placement
+
+ARGUMENTS: dict[str, Any] = {
+    "guests": {
+        "type": "list",
+        "elements": "dict",
+        "default": [],
+        "options": {
+            "vmid": {"type": "int", "required": True},
+            "node": {"type": "str", "required": True},
+            "storage": {"type": "str"},
+        },
+    },
+    "node": {"type": "str"},
+    "all_of": {"type": "str"},
+    "restart": {"type": "bool", "default": False},
+    "timeout": {"type": "int", "default": 3600},
+    **convoy.ARGUMENTS,
+}
+
+
+def converge(module: Any, api: Api) -> dict[str, Any]:
+    seconds, source, items = module.params["timeout"], module.params["all_of"], module.params["guests"]
+    together, view = convoy.Convoy(module.params), ClusterView(api)
+    jobs = Readiness(api, retry=not module.check_mode)
+    targets = {str(item["vmid"]): item["node"] for item in items}
+    # one that is on its target may be about to leave it
+    concerned = [
+        guest
+        for guest in view.guests.values()
+        if (guest.vmid in targets or guest.node == source) and not view.is_offline(guest.node)
+        if guest.node != targets.get(guest.vmid) or guest.ha_state in UNSETTLED
+    ]
+    if [guest for guest in concerned if await_migration(view, guest, seconds)]:
+        view = view.fresh()
+    found, findings = find_named(view, items)
+    plan = partial(Migration, view, jobs, may_restart=module.params["restart"])
+    migrations = [plan(guest, item["node"], item.get("storage")) for guest, item in found if guest.node != item["node"]]
+    for migration in migrations:
+        migration.take_space()
+        findings += _refuse_recall(migration) or _refuse_lost_backups(migration)
+    if source is not None:
+        migrations += _spread(view, source, targets, plan)
+    moves = []
+    for migration in migrations:
+        findings += migration.findings
+        if not list_refusals(migration.findings):
+            moves.append(migration.move)
+    judge(module, findings)
+    if not module.check_mode:
+        together.each(view, moves, lambda one: one.carry_out(api, seconds))
+    return {
+        "changed": bool(moves),
+        "changes": [one.summary() for one in moves],
+        "diff": {
+            "before": {one.guest.title: one.guest.node for one in moves},
+            "after": {one.guest.title: one.target for one in moves},
+        },
+    }
+
+
+def _refuse_recall(migration: Migration) -> list[Finding]:
+    guest, target = migration.guest, migration.target
+    if list_refusals(migration.findings) or not migration.status.is_managed:
+        return []
+    if group := migration.view.find_recalling_group(guest.sid, target):
+        problem = f"{group} keeps {guest.title} on other nodes than {target}"
+        return about(guest, [Finding("node", problem, "Change the group first")])
+    return []
+
+
+def _refuse_lost_backups(migration: Migration) -> list[Finding]:
+    """For a guest whose target the user has chosen. Emptying a node may be a repair, so that only gets the warning."""
+    if list_refusals(migration.findings):
+        return []
+    lacks = [obstacle for obstacle in migration.obstacles if obstacle.kind == "backup job"]
+    return about(migration.guest, [Finding("node", lack.text, lack.hint) for lack in lacks])
+
+
+def _spread(
+    view: ClusterView, node: str, others: Collection[str], plan: Callable[[Guest, str], Migration]
+) -> Iterator[Migration]:
+    """For all guests of a node but C(others). If no node can take a guest, the findings will be those of one."""
+    if not view.is_online(node):
+        raise InputError(
+            f"all_of: {f'{node} is offline' if node in view.nodes else missing('node', node, view.nodes)}."
+        )
+    if view.online_nodes == [node]:
+        raise InputError(f"all_of: no other node than {node} is online.")
+    guests = [guest for guest in view.guests.values() if guest.node == node and guest.vmid not in others]
+    if not guests:
+        return
+    places = Placement(view, [node, *view.maintenance])
+    if not places.memory:
+        reasons = "; ".join(filter(None, map(view.describe_maintenance, view.maintenance)))
+        raise InputError(f"all_of: no other node can take guests: {reasons}.")
+    for guest in guests:
+        migration = choose_migration(plan(guest, target) for target in places.rank(guest.memory))
+        places.promise(migration.target, guest.memory)
+        migration.take_space()
+        yield migration

@@ -1,0 +1,117 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""playbooks/ceph_upgrade.yml: Ceph from one release to another."""
+
+from __future__ import annotations
+
+from ....module_utils.apt import ceph_releases
+from ...steps import gate
+from ...steps.context import Data, Host
+from ...steps.model import Call, Phase, Problem, Work
+from . import ceph_cluster
+from .ceph_cluster import nodes
+
+PHASE = Phase("ceph_upgrade", run_by="playbooks/ceph_upgrade.yml")
+_CHECKED, _REASON = "__pve_ceph_upgrade", "Ceph upgrade"
+
+
+def _answering(host: Host) -> list[str]:
+    return [name for name in host.run.play if nodes(host)[name]["ceph"]["answers"]]
+
+
+def _call(host: Host, **options: object) -> Call:
+    given = host.values.pick(
+        release="pve_ceph_release", accept="pve_ceph_health_accept", timeout="pve_ceph_health_timeout"
+    )
+    names = {node["hostname"]: name for name, node in nodes(host).items()}
+    return Call({**given, "hosts": names, **options}, item=options.get("step"))
+
+
+@PHASE.decision
+def leads(host: Host) -> bool:
+    return [host.name] == _answering(host)[:1]
+
+
+@PHASE.decision
+def wanted(host: Host) -> bool:
+    return any(host.run.host(name).result(_CHECKED)["due"] for name in host.run.play)
+
+
+@PHASE.decision
+def turns(host: Host) -> list[Data]:
+    return list(host.run.host(_answering(host)[0]).answer("ceph_upgrade.stage")["turns"])
+
+
+@PHASE.decision
+def gateways(host: Host) -> list[str]:
+    return [name for name in ceph_cluster.satellites(host) if name in host.values["pve_ceph_rgw"]]
+
+
+@PHASE.step()
+def check(host: Host) -> Work:
+    values = host.values
+    absent = [name for name in values["pve_ceph_members"] if name not in host.run.play]
+    absent += [name for name in values["pve_ceph_rgw"] if name not in nodes(host)]
+    if not values.get("pve_ceph_release"):
+        yield Problem("pve_ceph_release: required. Set it to the release that Ceph is upgraded to.")
+    elif absent:
+        yield Problem(
+            f"{', '.join(absent)}: unreachable, not joined, or outside --limit."
+            " A Ceph upgrade needs all nodes and object gateways."
+        )
+    elif not _answering(host):
+        yield Problem("No node has a running Ceph cluster to upgrade.")
+
+
+@PHASE.step("ceph_upgrade", reads=True)
+def survey(host: Host) -> Work:
+    manual = ceph_cluster.component(host) == "manual"
+    yield _call(host, **({} if manual else {"repository_url": ceph_cluster.url(host, host.values["pve_ceph_release"])}))
+
+
+@PHASE.step("apt_repositories")
+def repository(host: Host) -> Work:
+    return ceph_cluster.repository(host, host.values["pve_ceph_release"])
+
+
+@PHASE.step("apt_repositories")
+def gateway_repository(host: Host) -> Work:
+    for name in gateways(host):
+        yield from ceph_cluster.repository(host, host.values["pve_ceph_release"], name)
+
+
+@PHASE.step("ceph_upgrade")
+def stage(host: Host) -> Work:
+    return (
+        _call(host, step=name)
+        for name in ("download", "begin", "packages", "mon", "mgr", "osd", "mds", "rgw", "finish")
+    )
+
+
+@PHASE.step("cluster_gate")
+def lock(host: Host) -> Work:
+    yield gate.call(host, "locked", reason=_REASON)
+
+
+def _health(host: Host) -> dict[str, object]:
+    """On the way to Umbrella, the managers may be gone from the restart of the monitors until their own."""
+    dropping = ceph_releases.NUMBERS[host.values["pve_ceph_release"]] >= ceph_releases.NUMBERS["umbrella"]
+    early = host.result("__pve_turn").get("step") in ("mon", "mgr")
+    return {"accept": host.result(_CHECKED)["accept"], **({"require_manager": False} if dropping and early else {})}
+
+
+@PHASE.step("cluster_gate")
+def enter(host: Host) -> Work:
+    yield gate.call(host, "entered", step="restart", **_health(host))
+
+
+@PHASE.step("cluster_gate")
+def leave(host: Host) -> Work:
+    yield gate.call(host, "left", **_health(host))
+
+
+@PHASE.step("cluster_gate")
+def unlock(host: Host) -> Work:
+    yield gate.call(host, "unlocked", reason=_REASON)
