@@ -8,3 +8,6 @@ breaking_changes:
     Projects - in a generated project, raise the pins in ``requirements.txt`` to the releases that the collection's own file
     requires. Name Python 3.15 and ansible-core 2.22 in ``execution-environment.yml``, and Python 3.15 in the CI workflow. For
     AWX, rebuild the execution environment before you update the collection.
+  - >-
+    Libraries - ``requirements.txt`` asks for the current release of each library, and no longer excludes later ones. Install it
+    again. Only ``cryptography`` stays below 51, which makes ansible-core print a warning before every command.
