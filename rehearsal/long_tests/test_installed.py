@@ -74,7 +74,7 @@ def fixture_user(tmp_path_factory: pytest.TempPathFactory) -> User:
         (user.project / name).parent.mkdir(parents=True, exist_ok=True)
         (user.project / name).write_text(text)
     url, commit = f"git+file://{ROOT}", git("rev-parse", "HEAD")
-    user.run("python3", "-m", "venv", user.home / "venv")
+    user.run(sys.executable, "-m", "venv", user.home / "venv")
     user.run("pip", "install", "--quiet", f"{url}@{commit}#subdirectory=rehearsal")
     user.run("ansible-galaxy", "collection", "install", f"{url},{commit}")
     return user

@@ -22,7 +22,7 @@ def shared() -> Path:
             return candidate
     if named:
         pytest.fail(f"BAREMETAL_SHARED is {named}, which has no recorded answers in golden/", pytrace=False)
-    # the Makefile looks for these words
+    # tools/tasks/lanes looks for these words
     pytest.skip("no recorded answers to compare with: ../shared/golden is missing", allow_module_level=True)
 
 

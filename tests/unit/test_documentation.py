@@ -109,9 +109,10 @@ def _spec(options: dict[str, Any]) -> dict[str, Any]:
 
 def _target(words: list[str]) -> Iterator[str]:
     makefile = (ROOT / "Makefile").read_text()
+    scripts = "".join(file.read_text() for file in (ROOT / "tools/tasks").iterdir())
     for word in words[2:] if words[0] == "-C" else words:
-        variable = word.partition("=")[0] if "=" in word else ""
-        if not re.search(rf"\$\({variable}[):]|\$\$\{{{variable}-" if variable else rf"(?m)^{word}:", makefile):
+        variable, is_variable, _value = word.partition("=")
+        if not re.search(rf"\$[({{]?{variable}\b" if is_variable else rf"(?m)^{word}:", makefile + scripts):
             yield f"no {word}"
 
 

@@ -1,4 +1,4 @@
-"""The Makefile installs the test tools only for the Python of .python-version, or a later one."""
+"""The Makefile installs its tools only for the Python of .python-version, or a later one."""
 
 import os
 import subprocess
@@ -31,7 +31,7 @@ def make_tools(state, release):
 def test_an_older_release_is_refused(tmp_path, release):
     done, calls = make_tools(tmp_path, release)
     assert (done.returncode, calls) == (2, [])
-    assert f"the tests need Python {WANTED}, but {tmp_path}/venv has {release}." in done.stderr
+    assert f"requires Python {WANTED}, but {tmp_path}/venv/bin/python3 is {release}." in done.stderr
 
 
 @pytest.mark.parametrize("release", [WANTED, "3.100"])
