@@ -1,1 +1,1 @@
-"""Years of a cluster in minutes. See "The simulation" in CONTRIBUTING.md."""
+"""Years of a cluster in minutes. See docs/development/simulation.md."""

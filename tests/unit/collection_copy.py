@@ -1,4 +1,4 @@
-"""A copy of the collection, to which a test adds the examples of CONTRIBUTING.md."""
+"""A copy of the collection, to which a test adds the examples of docs/development/recipes.md."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
+RECIPES = (ROOT / "docs/development/recipes.md").read_text()
 PARTS = (
     "README.md",
     "changelogs/changelog.yaml",

@@ -1,11 +1,11 @@
-"""The operation and the step of CONTRIBUTING.md, added to a copy of the collection: everything else follows from them."""
+"""The operation and the step of the recipes, added to a copy of the collection: everything else follows from them."""
 
 import json
 import re
 
 import pytest
 import yaml
-from collection_copy import ROOT, attempt, copied, run
+from collection_copy import RECIPES, ROOT, attempt, copied, run
 
 PLUGINS = "ansible_collections.baremetal.proxmox.plugins"
 # The call of the step, as the comparison makes it
@@ -47,7 +47,7 @@ print(json.dumps(Action()._execute_module()["environment"]))
 @pytest.fixture(scope="module")
 def copy(tmp_path_factory):
     root = copied(tmp_path_factory)
-    text = (ROOT / "CONTRIBUTING.md").read_text().partition("## Add an operation")[2].partition("## Rules")[0]
+    text = RECIPES.partition("## Add an operation")[2]
     examples = re.findall(r"(?s)`((?:plugins|roles)/\S+)`:\n\n```\w+\n(.*?)```", text)
     assert len(examples) == 3
     for path, code in examples:
@@ -80,7 +80,10 @@ def test_documentation(copy):
     assert documentation["options"]["path"] == {"description": "Its file.", "type": "path", "default": "/etc/motd"}
     assert "lock of the cluster" in documentation["notes"][-1]
     assert "`node_greeting`" in (copy / "README.md").read_text()
-    assert "| `host.greeting` | `node_greeting` | `phases/host.py` |" in (copy / "roles/pve_host/README.md").read_text()
+    assert (
+        "| `host.greeting` | `node_greeting` | `host/phases/host.py` |"
+        in (copy / "roles/pve_host/README.md").read_text()
+    )
 
 
 @pytest.mark.parametrize(("present", "lines"), [("", ["write the greeting"]), ("Welcome to pve1", [])])

@@ -1,4 +1,4 @@
-"""The resource of CONTRIBUTING.md, added to a copy of the collection in one file: everything else follows from it."""
+"""The resource of the recipes, added to a copy of the collection in one file: everything else follows from it."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 import yaml
-from collection_copy import ROOT, copied, run
+from collection_copy import RECIPES, ROOT, copied, run
 
 INVENTORY: dict[str, Any] = {
     "pve_access_groups": [{"name": "operators"}],
@@ -50,10 +50,9 @@ print(json.dumps([found, [one.module for one in RESOURCES]]))
 @pytest.fixture(scope="module")
 def copy(tmp_path_factory: pytest.TempPathFactory) -> Path:
     root = copied(tmp_path_factory)
-    text = (ROOT / "CONTRIBUTING.md").read_text()
     place, definition = (
-        re.findall(r"`(plugins/\S+\.py)`", text)[0],
-        re.findall(r"```python\n(.*?)```", text, re.DOTALL)[0],
+        re.findall(r"`(plugins/\S+\.py)`", RECIPES)[0],
+        re.findall(r"```python\n(.*?)```", RECIPES, re.DOTALL)[0],
     )
     (root / place).write_text(definition)
     run(root, "tools/generate.py")

@@ -1,11 +1,11 @@
-"""The host setting of CONTRIBUTING.md, added to a copy of the collection, and the mistakes that such a change may have."""
+"""The host setting of the recipes, added to a copy of the collection, and the mistakes that such a change may have."""
 
 import json
 import re
 
 import pytest
 import yaml
-from collection_copy import ROOT, attempt, copied, run
+from collection_copy import RECIPES, ROOT, attempt, copied, run
 
 PLUGINS = "ansible_collections.baremetal.proxmox.plugins"
 OPTIONS, SETTINGS = "plugins/module_utils/host/options.py", "plugins/module_utils/host/settings.py"
@@ -48,7 +48,7 @@ def replace(file, old, new):
 @pytest.fixture(scope="module")
 def copy(tmp_path_factory):
     root = copied(tmp_path_factory)
-    text = (ROOT / "CONTRIBUTING.md").read_text().partition("## Add a setting of a host")[2].partition("\n## ")[0]
+    text = RECIPES.partition("## Add a setting of a host")[2].partition("\n## ")[0]
     field, setting = re.findall(r"(?s)```python\n(.*?)```", text)
     replace(root / OPTIONS, "class HostOptions:\n", field)
     replace(root / SETTINGS, "SETTINGS = (", f"{setting}\nSETTINGS = (JournalSize(),")

@@ -48,6 +48,7 @@ include_patterns = [
     "index.md",
     "CONTRIBUTING.md",
     "docs/*.md",
+    "docs/development/*.md",
     "docs/variables/*.md",
     "inventories/*.md",
     "reference/*.rst",

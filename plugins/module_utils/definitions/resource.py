@@ -4,7 +4,7 @@
 
 """What a resource is. One class describes it; everything else in the collection that knows of it is derived from that.
 
-See CONTRIBUTING.md for what comes from a definition, and how one is added. Definitions that contradict themselves raise
+See docs/development/recipes.md for what comes from a definition, and how to add one. Definitions that contradict themselves raise
 C(ValueError) when they are imported.
 """
 

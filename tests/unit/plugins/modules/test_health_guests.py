@@ -747,7 +747,7 @@ class Conntrack:
     ("machines", "names"), [(Machines.ALL, ["pve2", "pbs1"]), (Machines.NODES, ["pve2"]), (Machines.SERVERS, ["pbs1"])]
 )
 def test_a_reading_that_is_declared_once_reaches_each_consumer_on_its_machines(rack, monkeypatch, machines, names):
-    """As in CONTRIBUTING.md."""
+    """As in docs/development/recipes.md."""
     sources, rows = Sources(), Rows()
 
     @sources.add("conntrack", Conntrack, on=machines)
