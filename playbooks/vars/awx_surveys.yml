@@ -94,7 +94,7 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_restore_before
-        question_description: Use the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. A time
+        question_description: Take the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. A time
           without an offset is read as UTC. Without an answer, the inventory decides.
         variable: pve_restore_before
         required: false
@@ -116,7 +116,7 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_restore_before
-        question_description: Use the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. A time
+        question_description: Take the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. A time
           without an offset is read as UTC. Without an answer, the inventory decides.
         variable: pve_restore_before
         required: false

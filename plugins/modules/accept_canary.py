@@ -18,14 +18,16 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   action:
     description:
       - V(create) replaces an earlier canary. V(start) stops it first, and moves it to O(node) if it is elsewhere.
       - V(restore) starts a copy from its backup, as M(baremetal.proxmox.guest_drill) does. V(protect) hands it to HA.
     type: str
-    choices: [create, start, migrate, backup, restore, protect]
     required: true
+    choices: [create, start, migrate, backup, restore, protect]
   node:
     description: Where it is created or started, or where it migrates to.
     type: str
@@ -40,15 +42,13 @@ options:
     type: bool
     default: true
   spare_vmid:
-    description: First VMID to try for the canary and its restored copy.
+    description: First VMID to try for the test guest (canary) and its restored copy.
     type: int
     default: 9000000
   timeout:
     description: Seconds for each task, and for HA.
     type: int
     default: 600
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 """

@@ -15,6 +15,8 @@ description: Also after a run that was killed. It removes nothing that the tests
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   scope:
     description:
@@ -23,8 +25,6 @@ options:
     type: str
     choices: [node, guests, pool]
     default: node
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 """

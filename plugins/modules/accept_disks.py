@@ -20,7 +20,13 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  stop_ms:
+    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
+    type: float
+    default: 100.0
   test:
     description:
       - V(latency) measures synchronous writes of 4 KiB with fio on one disk after another, and V(osds) with Ceph on each
@@ -42,12 +48,6 @@ options:
     description: The part of the available memory to test.
     type: float
     default: 0.75
-  stop_ms:
-    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
-    type: float
-    default: 100.0
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -18,14 +18,16 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   fault:
     description:
       - V(member) takes O(nic) down. V(corosync) drops the packets of O(link).
       - V(reset) restarts the node three seconds later, without stopping anything. See M(baremetal.proxmox.accept_watch).
     type: str
-    choices: [member, corosync, reset]
     required: true
+    choices: [member, corosync, reset]
   confirm:
     description: The name of the cluster.
     type: str
@@ -74,8 +76,6 @@ options:
     description: Reset the node even if it has guests.
     type: bool
     default: false
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 """

@@ -19,14 +19,16 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   step:
     description:
       - V(listen) starts a process that V(collect) ends.
       - V(answer) starts one that answers M(baremetal.proxmox.accept_fault) on these bonds or NICs.
     type: str
-    choices: [listen, send, collect, answer]
     required: true
+    choices: [listen, send, collect, answer]
   run:
     description: Any text that is the same on all nodes, and differs from that of other runs.
     type: str
@@ -75,8 +77,6 @@ options:
     description: Time that V(collect) waits for the switches to name their ports.
     type: int
     default: 35
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

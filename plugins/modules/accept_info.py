@@ -15,14 +15,14 @@ description: For C(playbooks/accept.yml). It changes nothing.
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   gather:
     description: V(node) reads this machine. V(cluster) reads what all nodes share, so one of them is enough.
     type: str
     choices: [node, cluster]
     default: node
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

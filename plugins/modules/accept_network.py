@@ -17,7 +17,13 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  stop_ms:
+    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
+    type: float
+    default: 100.0
   address:
     description: The address of this node in the network.
     type: str
@@ -33,8 +39,8 @@ options:
     description: Number of iperf3 processes that share the streams, the same at both ends. They use the ports from O(port)
       down.
     type: int
-    default: 1
     choices: [1, 2, 4, 8]
+    default: 1
     version_added: 0.4.0
   ping:
     description: An address to which the latency is measured first.
@@ -48,12 +54,6 @@ options:
     description: The most to send, in Mbit/s. V(0) fills the network.
     type: float
     default: 0.0
-  stop_ms:
-    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
-    type: float
-    default: 100.0
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

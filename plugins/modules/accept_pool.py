@@ -17,17 +17,17 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
-  seconds:
-    description: How long C(rados bench) writes, and then reads. It fills at most a tenth of the free space.
-    type: int
-    default: 0
   stop_ms:
     description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
     type: float
     default: 100.0
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
+  seconds:
+    description: How long C(rados bench) writes, and then reads. It fills at most a tenth of the free space.
+    type: int
+    default: 0
 notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 """

@@ -18,7 +18,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options: {}
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:

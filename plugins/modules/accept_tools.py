@@ -15,15 +15,15 @@ description: Installs them as M(baremetal.proxmox.packages) does, but neither st
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   name:
     description: The packages.
     type: list
     elements: str
-    choices: [fio, iperf3, lldpd, stress-ng]
     required: true
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
+    choices: [fio, iperf3, lldpd, stress-ng]
 """
 
 EXAMPLES = r"""

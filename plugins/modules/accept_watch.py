@@ -17,13 +17,15 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   step:
     description: V(begin) starts a process, which waits three minutes for the reset. V(collect) waits for
       its end.
     type: str
-    choices: [begin, collect]
     required: true
+    choices: [begin, collect]
   node:
     description: The node that is reset.
     type: str
@@ -36,8 +38,6 @@ options:
     description: Start even if O(node) has guests.
     type: bool
     default: false
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -20,7 +20,30 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.restore
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  backup_storage:
+    description: The only storage on which to look for backups. By default, all storages for backups have to answer.
+    type: str
+  storages:
+    description: New storages for the volumes, by the names of the old ones. The key V(*) stands for all others.
+    type: dict
+    default: {}
+  check_space:
+    description:
+      - Require that the storages have room. A storage that compresses may need less than estimated.
+      - A backup server does not tell how much of a VM's disk is used. If the whole disk does not fit on a thin storage,
+        a restore only warns, but a drill fails.
+    type: bool
+    default: true
+  spare_vmid:
+    description:
+      - Temporary copies, for a drill or for the trial before a replacement, get the first VMID from this one on that has
+        no guest and no volume.
+      - If the datacenter option C(next-id) enforces a range without this VMID, they get the last free VMID of that range.
+    type: int
+    default: 9000000
   guests:
     description:
       - Guests to test, one after another. Each needs O(guests[].vmid), O(guests[].name) or O(guests[].backup).
@@ -30,10 +53,10 @@ options:
     default: []
     suboptions:
       vmid:
-        description: VMID of the guest.
+        description: VMID of the guest in the backup.
         type: int
       name:
-        description: Name of the guest.
+        description: Name of the guest. Together with O(guests[].vmid), the backup must have this name.
         type: str
       backup:
         description: Volume ID of the backup. By default, the latest one.
@@ -55,8 +78,6 @@ options:
     description: Fail after the last guest if a drill has failed. With V(false), look at RV(drills).
     type: bool
     default: true
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 """

@@ -24,7 +24,31 @@ notes:
   - A cloud-init drive that a lost VM has left behind is replaced. Its other volumes stay.
   - Backups hold no snapshots, pool memberships or HA resources.
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  backup_storage:
+    description: The only storage on which to look for backups. By default, all storages for backups have to answer.
+    type: str
+  storages:
+    description: New storages for the volumes, by the names of the old ones. The key V(*) stands for all others.
+    type: dict
+    default: {}
+  check_space:
+    description:
+      - Require that the storages have room. A storage that compresses may need less than estimated.
+      - A backup server does not tell how much of a VM's disk is used. If the whole disk does not fit on a thin
+        storage, a restore only warns, but a drill fails.
+    type: bool
+    default: true
+  spare_vmid:
+    description:
+      - Temporary copies, for a drill or for the trial before a replacement, get the first VMID from this one on
+        that has no guest and no volume.
+      - If the datacenter option C(next-id) enforces a range without this VMID, they get the last free VMID of that
+        range.
+    type: int
+    default: 9000000
   guests:
     description:
       - Guests to restore. Each needs O(guests[].vmid), O(guests[].name) or O(guests[].backup).
@@ -34,7 +58,7 @@ options:
     default: []
     suboptions:
       vmid:
-        description: Original VMID of the guest.
+        description: VMID of the guest in the backup.
         type: int
       name:
         description: Name of the guest. Together with O(guests[].vmid), the backup must have this name.
@@ -86,9 +110,8 @@ options:
     elements: int
     default: []
   before:
-    description:
-      - Take the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). A time without
-        an offset is read as UTC.
+    description: Take the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). A time
+      without an offset is read as UTC.
     type: str
   allow_replace:
     description:
@@ -106,8 +129,6 @@ options:
       the same time.
     type: bool
     default: false
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

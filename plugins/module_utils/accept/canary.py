@@ -16,6 +16,7 @@ from ..apt import architectures
 from ..backups.catalog import Catalog
 from ..control import power
 from ..control.tasks import await_tasks
+from ..core import variables
 from ..core.errors import ProxmoxError
 from ..core.wait import Deadline
 from ..guest_config.guest import VM, Guest
@@ -105,7 +106,7 @@ class Canary:
                 continue
             if not any(self._content(node, storage, "images", vmid) for storage in stores):
                 return vmid
-        raise ProxmoxError(f"spare_vmid: none of the {_SPARES} VMIDs from {first} on is free.")
+        raise ProxmoxError(f"{variables.name('spare_vmid')}: none of the {_SPARES} VMIDs from {first} on is free.")
 
     def _content(self, node: str, storage: str, kind: str, vmid: int) -> list[StoredVolume]:
         volumes = ClusterView(self.api).list_volumes(node, storage, kind, vmid)

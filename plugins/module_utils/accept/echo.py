@@ -14,6 +14,7 @@ from collections.abc import Callable, Sequence
 
 from ..core.wait import Deadline
 from . import frames
+from .options import SMALL_FRAME
 
 # In the place of a segment's ID
 _QUESTION, _ANSWER = 0, 1
@@ -30,7 +31,7 @@ def answer(run: str, uplinks: Sequence[str], ready: Callable[[], None], ended: t
                 for one in (one for one in frames.arrived(wire, run) if one.segment == _QUESTION):
                     reply = {"id": _ANSWER, "vlan": one.vlan}
                     with contextlib.suppress(OSError):
-                        wire.send(frames.frame(run, wire.getsockname()[4], one.port, reply, frames.SMALL, one.source))
+                        wire.send(frames.frame(run, wire.getsockname()[4], one.port, reply, SMALL_FRAME, one.source))
 
 
 class Asker:
@@ -45,7 +46,7 @@ class Asker:
         waiting = {int.from_bytes(os.urandom(2), "big") for _address in range(frames.ROUNDS)}
         for number, ticket in enumerate(waiting):
             source = frames.spare_address(self.uplink, number)
-            self.wire.send(frames.frame(self.run, source, ticket, self.question, frames.SMALL))
+            self.wire.send(frames.frame(self.run, source, ticket, self.question, SMALL_FRAME))
         deadline = Deadline(_PATIENCE)
         while waiting and deadline.left and select.select([self.wire], [], [], deadline.left)[0]:
             waiting -= {one.port for one in frames.arrived(self.wire, self.run) if one.segment == _ANSWER}

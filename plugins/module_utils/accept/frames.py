@@ -20,10 +20,11 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from .options import SMALL_FRAME
+
 Data = Mapping[str, Any]
 # IEEE 802: local experimental 1
 ETHERTYPE = 0x88B5
-SMALL = 64
 # The fewest rounds: one for each address of a bond member
 ROUNDS = 4
 # The fewest frames of a port, so that a single lost one is well below the limit
@@ -60,7 +61,7 @@ class _Tally:
 
 def sizes(mtu: int) -> list[int]:
     """Also the limits of a port without large frames, and of one that counts the tag."""
-    return sorted({size for size in (SMALL, 1496, 1500, mtu - 4, mtu) if size <= mtu})
+    return sorted({size for size in (SMALL_FRAME, 1496, 1500, mtu - 4, mtu) if size <= mtu})
 
 
 def per_round(port: Data) -> int:

@@ -24,7 +24,6 @@ from ..machine.commands import Command, Output
 from ..machine.machine import Machine
 from ..network.ping import Pinger, Target
 
-ARGUMENTS = {"stop_ms": {"type": "float", "default": 100.0}}
 _TIED = Command(("setpriv", "--pdeathsig", "KILL", "--"), rest="program")
 _NOT_FOUND = 127
 _PINGS, _ROUND_SECONDS = 5, 0.5

@@ -7,14 +7,15 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, get_args
 
 from ..apt import packages
 from ..machine.files import write
 from ..machine.machine import Machine
+from .options import Tool
 from .units import PREFIX
 
-TOOLS = ("fio", "iperf3", "lldpd", "stress-ng")
+TOOLS = get_args(Tool)
 # Debian starts the services of a new package unless a preset disables them. lldpd would announce the node, even to guests.
 PRESET = f"/run/systemd/system-preset/00-{PREFIX}.preset"
 

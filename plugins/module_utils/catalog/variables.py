@@ -8,12 +8,17 @@
 
 from __future__ import annotations
 
+from ..accept.options import CanaryOptions
 from ..host.options import HostOptions
 from ..network.options import NetworkOptions
 from ..recover.options import RecoverOptions
+from ..restore.options import DrillOptions, RestoreOptions
 
 CHECKED = (
+    CanaryOptions,
     HostOptions,
     NetworkOptions,
     RecoverOptions,
+    DrillOptions,
+    RestoreOptions,
 )

@@ -39,9 +39,16 @@ CRUSH = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 CRUSH_MEANING = "letters, digits, '_', '.' and '-', not beginning with a dot or a hyphen"
 DEVICE = re.compile(r"(?:/(?!\.\.?(?:/|$))[^/\x00\n]+)+")
 DEVICE_MEANING = "the path of a disk, such as /dev/disk/by-id/…"
+VMIDS = range(100, 1_000_000_000)
 
 
 read_node_name = matching(NODE, f"a node name ({NODE_MEANING})")
+
+
+def read_vmid(value: int) -> int:
+    if value not in VMIDS:
+        raise expected(f"a VMID from {VMIDS[0]} to {VMIDS[-1]}", value)
+    return value
 
 
 def read_storage_mapping(given: Mapping[Any, Any]) -> dict[str, str]:

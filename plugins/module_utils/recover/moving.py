@@ -23,9 +23,10 @@ from ..guest_config.needs import Needs
 from ..lease.losses import Affected
 from ..restore import restoring
 from ..restore.journal import Entry
+from ..restore.options import SPARE_VMID
 from ..restore.planning import Job
 from ..restore.restorer import UNFINISHED
-from ..restore.session import SPARE_VMID, Session
+from ..restore.session import Session
 from ..view.cluster import ClusterView
 from ..view.fit import list_obstacles
 from . import holds

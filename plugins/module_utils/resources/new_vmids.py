@@ -10,11 +10,11 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
+from ..core.identifiers import VMIDS
 from ..guest_config.values import get_number, get_switch
 from ..view.cluster import ClusterView
 
 SINCE = (9, 2, 30)
-VMIDS = range(100, 1_000_000_000)
 _USED = "/etc/pve/virtual-guest/used-guest-ids"
 
 

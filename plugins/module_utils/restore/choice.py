@@ -7,31 +7,36 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator, Mapping, Sequence
 
 from ..backups.catalog import Backup, Catalog
 from ..backups.saved import Saved
 from ..core import units
 from ..core.findings import Finding, Invalid, listed, missing
 from ..resources.cluster import KINDS
+from .options import BackupChoice, RestoredGuest
 
-Item = Mapping[str, Any]
 # each backup that is read costs a call to the backup server
 _SEARCHED = 10
 
 
-def label(item: Item, number: int) -> str:
-    return f"guests[{item.get('vmid') or item.get('name') or number}]"
+def label(item: BackupChoice, number: int) -> str:
+    return f"guests[{item.vmid or item.name or number}]"
 
 
-def vmid_of(item: Item, catalog: Catalog, names: Mapping[int, str]) -> int:
+def list_vmids(items: Sequence[BackupChoice]) -> list[int]:
+    """Return the VMIDs whose backups have to be listed, or none if an item may mean any."""
+    vmids = [item.vmid for item in items if item.vmid]
+    return vmids if len(vmids) == len(items) else []
+
+
+def vmid_of(item: BackupChoice, catalog: Catalog, names: Mapping[int, str]) -> int:
     """C(names): those of the guests that exist. Raises Invalid."""
-    if item.get("vmid") is not None:
-        return int(item["vmid"])
-    if item.get("backup"):
-        return _named(item["backup"], catalog.everything).vmid
-    if not (name := item.get("name")):
+    if item.vmid is not None:
+        return item.vmid
+    if item.backup:
+        return _named(item.backup, catalog.everything).vmid
+    if not (name := item.name):
         raise Invalid("vmid, name or backup is required")
     known = dict(names)
     for vmid in (one for one in catalog.vmids if one not in known) if name not in names.values() else ():
@@ -52,20 +57,20 @@ def _named(volume: str, backups: list[Backup]) -> Backup:
     raise Invalid(missing("backup", volume, [one.volume for one in backups]), path="backup")
 
 
-def before(item: Item) -> float | None:
+def read_limit(before: str | None) -> float | None:
     try:
-        return None if item.get("before") is None else units.read_moment(item["before"])
+        return None if before is None else units.read_moment(before)
     except Invalid as error:
         raise error.inside("before") from None
 
 
-def choose(catalog: Catalog, vmid: int, item: Item) -> tuple[Backup, Saved]:
+def choose(catalog: Catalog, vmid: int, item: BackupChoice, before: str | None = None) -> tuple[Backup, Saved]:
     """Never an older one in the place of one that is damaged or unreadable: that is for the user to decide. Raises Invalid."""
-    backups, limit = catalog.of(vmid), before(item)
-    if item.get("backup") is not None:
+    backups, limit = catalog.of(vmid), read_limit(before)
+    if item.backup is not None:
         if limit is not None:
             raise Invalid("cannot be combined with backup", path="before")
-        backups = [_named(item["backup"], [*backups, *catalog.future(vmid)])]
+        backups = [_named(item.backup, [*backups, *catalog.future(vmid)])]
     if not backups and (ahead := catalog.future(vmid)):
         raise Invalid(f"the {ahead[0]} is dated in the future, and there is no other", _if_genuine(ahead[0]))
     if not backups:
@@ -81,11 +86,11 @@ def choose(catalog: Catalog, vmid: int, item: Item) -> tuple[Backup, Saved]:
         hint = f"For the one before it, set backup: {older[0].volume}" if older else ""
         raise Invalid(f"the {backup} is damaged: it has failed its verification", hint)
     saved = catalog.saved(backup)
-    if item.get("name") and item["name"] != saved.name and item.get("backup") is None:
-        problem = f"the {backup} is of the {KINDS[backup.type]} {saved.name or 'without a name'}, not of {item['name']}"
+    if item.name and item.name != saved.name and item.backup is None:
+        problem = f"the {backup} is of the {KINDS[backup.type]} {saved.name or 'without a name'}, not of {item.name}"
         hint = f"If that is the same guest, set backup: {backup.volume}"
-        if own := next((one for one, name in _earlier(catalog, backup) if name == item["name"]), None):
-            hint += f". For the latest backup of {item['name']}, set backup: {own.volume}"
+        if own := next((one for one, name in _earlier(catalog, backup) if name == item.name), None):
+            hint += f". For the latest backup of {item.name}, set backup: {own.volume}"
         raise Invalid(problem, hint)
     return backup, saved
 
@@ -109,23 +114,23 @@ def _earlier(catalog: Catalog, backup: Backup) -> Iterator[tuple[Backup, str]]:
             yield one, catalog.saved(one).name
 
 
-def doubts(catalog: Catalog, backup: Backup, item: Item, replaced: Saved | None) -> Iterator[Finding]:
+def doubts(catalog: Catalog, backup: Backup, item: RestoredGuest, replaced: Saved | None) -> Iterator[Finding]:
     """Yield the signs that the chosen backup may be of another guest than the user means."""
-    yield from () if item.get("backup") else passed_over(catalog, backup.vmid)
+    yield from () if item.backup else passed_over(catalog, backup.vmid)
     saved = catalog.saved(backup)
-    title = f"{KINDS[replaced.type]} {item.get('new_vmid') or backup.vmid} {replaced.name}".strip() if replaced else ""
+    title = f"{KINDS[replaced.type]} {item.new_vmid or backup.vmid} {replaced.name}".strip() if replaced else ""
     if replaced and replaced.name != saved.name:
         yield Finding("", f"{title} is replaced by {saved.name or 'a guest without a name'}", warning=True)
     elif replaced and (mark := saved.differs(replaced)):
         problem = f"the {backup} has {mark} than {title}"
-        earlier = () if item.get("backup") else _earlier(catalog, backup)
+        earlier = () if item.backup else _earlier(catalog, backup)
         own = (one for one, name in earlier if name == replaced.name and not catalog.saved(one).differs(replaced))
         if found := next(own, None):
             hint = f"For the latest backup of this guest, set backup: {found.volume}. For that one, {backup.volume}"
             yield Finding("", problem, hint)
         else:
             yield Finding("", problem, "It is of an earlier guest with that name, or of another cluster", warning=True)
-    elif not (replaced or item.get("name") or item.get("backup")):
+    elif not (replaced or item.name or item.backup):
         previous, name = next(_earlier(catalog, backup), (backup, saved.name))
         if name != saved.name:
             problem = f"the {backup} is of {saved.name or 'a guest without a name'}, and the one before it of {name}"

@@ -21,42 +21,21 @@ from ..core import units, wording
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, Invalid, expected
 from ..core.grouping import collecting
-from ..core.identifiers import read_storage_mapping
 from ..core.reader import require_reader
 from ..definitions.changes import refuse
 from ..guest_config.guest import KINDS, Guest
 from ..guest_config.needs import Needs
 from ..history import recording
 from ..machine.machine import Machine
-from ..resources.new_vmids import VMIDS
 from ..view.cluster import ClusterView
 from ..view.fit import Obstacle, list_obstacles
 from . import choice, probes
 from .journal import Drill
+from .options import DrilledGuest, DrillOptions
 from .restorer import Restorer
-from .session import SPARE_VMID, Session, opened
+from .session import Session, opened
 from .space import Layout, Space
 
-ARGUMENTS: dict[str, Any] = {
-    "guests": {
-        "type": "list",
-        "elements": "dict",
-        "default": [],
-        "options": {
-            "vmid": {"type": "int"},
-            "name": {"type": "str"},
-            "backup": {"type": "str"},
-            "check": {"type": "str"},
-        },
-    },
-    "max_age": {"type": "str"},
-    "backup_storage": {"type": "str"},
-    "storages": {"type": "dict", "default": {}},
-    "check_space": {"type": "bool", "default": True},
-    "spare_vmid": {"type": "int", "default": SPARE_VMID},
-    "timeout": {"type": "int", "default": 600},
-    "fail": {"type": "bool", "default": True},
-}
 # The journal has to fit into a file of pmxcfs
 _LONGEST_ERROR = 300
 _NO_AGENT = (
@@ -80,19 +59,15 @@ def read_check(text: str | None) -> list[str]:
 class Subject:
     vmid: int
     name: str
-    item: Mapping[str, Any]
+    item: DrilledGuest
     check: list[str]
 
 
-def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> dict[str, Any]:
-    options = module.params
-    refuse(list(_misuse(options)))
+def drill_guests(module: Any, options: DrillOptions, api: Api, machine: Machine) -> dict[str, Any]:
     drills = []
     with opened(module, api, machine, "drill") as session, collecting(module.warn) as warn:
-        vmids = [one["vmid"] for one in options["guests"]]
-        catalog = Catalog(
-            ClusterView(api, machine), list(filter(None, [options["backup_storage"]])), vmids if all(vmids) else ()
-        )
+        storages = [options.backup_storage] if options.backup_storage else []
+        catalog = Catalog(ClusterView(api, machine), storages, choice.list_vmids(options.guests))
         for subject in _subjects(session, catalog, options):
             require_reader()
             recording.announce(f"drill guest {subject.vmid} {subject.name}")
@@ -106,7 +81,7 @@ def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> d
         errors = [
             f"The drill of guest {one['vmid']} {one['name']} failed: {one['error']}" for one in drills if one["error"]
         ]
-        if errors and options["fail"]:
+        if errors and options.fail:
             raise ProxmoxError("\n".join(errors), drills=drills)
     return {
         "changed": bool(session.changes),
@@ -116,50 +91,35 @@ def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> d
     }
 
 
-def _misuse(options: Mapping[str, Any]) -> Iterator[Finding]:
-    readers = {"storages": read_storage_mapping, "max_age": lambda value: value is None or units.read_age(value)}
-    for name, read in readers.items():
-        try:
-            read(options[name])
-        except Invalid as error:
-            yield error.finding.inside(name)
-    if options["spare_vmid"] not in VMIDS:
-        yield expected(f"a VMID from {VMIDS[0]} to {VMIDS[-1]}", options["spare_vmid"]).finding.inside("spare_vmid")
-    if options["timeout"] < 1:
-        yield expected("a number of seconds above 0", options["timeout"]).finding.inside("timeout")
-
-
-def _subjects(session: Session, catalog: Catalog, options: Mapping[str, Any]) -> list[Subject]:
+def _subjects(session: Session, catalog: Catalog, options: DrillOptions) -> list[Subject]:
     """Without those whose last drill has passed within C(max_age). Raises Refused."""
     restorer = session.restorer
-    names = (
-        {vmid: restorer.existing(guest).name for vmid, guest in session.present.items()} if options["guests"] else {}
-    )
+    names = {vmid: restorer.existing(guest).name for vmid, guest in session.present.items()} if options.guests else {}
     found, findings = [], []
-    for number, item in enumerate(options["guests"]):
+    for number, item in enumerate(options.guests):
         try:
             vmid = choice.vmid_of(item, catalog, names)
             if vmid not in names and not catalog.of(vmid) and not catalog.problems:
                 raise Invalid(f"no guest and no backup has the VMID {vmid}")
             try:
-                check = read_check(item["check"])
+                check = read_check(item.check)
             except Invalid as error:
                 raise error.inside("check") from None
-            found.append(Subject(vmid, item["name"] or names.get(vmid, ""), item, check))
+            found.append(Subject(vmid, item.name or names.get(vmid, ""), item, check))
         except Invalid as error:
             findings.append(error.finding.inside(choice.label(item, number)))
     if found and (why := catalog.view.describe_maintenance(restorer.api.client.node)):
         findings.append(Finding("", why, "End the maintenance first"))
     refuse(findings)
-    if options["max_age"] is None:
+    if options.max_age is None:
         return found
-    since, past = time.time() - units.read_age(options["max_age"]), restorer.journal.read().drills
+    since, past = time.time() - units.read_age(options.max_age), restorer.journal.read().drills
     fresh = {(vmid, one.name) for vmid, one in past.items() if not one.error and one.time >= since}
     return [one for one in found if (one.vmid, one.name) not in fresh]
 
 
 def _drill(
-    restorer: Restorer, catalog: Catalog, subject: Subject, options: Mapping[str, Any], check_mode: bool
+    restorer: Restorer, catalog: Catalog, subject: Subject, options: DrillOptions, check_mode: bool
 ) -> dict[str, Any]:
     """A backup that cannot even be found or read is a result, too."""
     outcome: dict[str, Any] = {
@@ -175,12 +135,12 @@ def _drill(
     try:
         if catalog.problems:
             raise Invalid(catalog.problems[0])
-        backup, saved = choice.choose(catalog, subject.vmid, {**subject.item, "name": subject.name})
+        backup, saved = choice.choose(catalog, subject.vmid, replace(subject.item, name=subject.name))
         outcome |= {"backup": backup.volume, "time": backup.time, "size": backup.size}
         outcome["left_out"] = [str(one) for one in gaps.left_out(saved)]
-        layout = Layout.of(saved, read_storage_mapping(options["storages"]))
+        layout = Layout.of(saved, options.storages)
         layout, boots = replace(layout, moves={}), probes.can_tell(saved, subject.check)
-        space = Space(catalog, checked=options["check_space"])
+        space = Space(catalog, checked=options.check_space)
         # the copy gets no network and no devices
         needs = Needs(Guest("", KINDS[saved.type], ""), space=space.measure(backup, saved, layout))
         room = map(Obstacle.as_finding, list_obstacles(catalog.view.fresh(), needs, node, ["maintenance"]))
@@ -192,11 +152,11 @@ def _drill(
             raise Invalid(finding.problem, finding.hint)
         if not check_mode:
             began = time.monotonic()
-            entry = restorer.copy(node, backup, saved, layout, options["spare_vmid"])
+            entry = restorer.copy(node, backup, saved, layout, options.spare_vmid)
             outcome["seconds"] = round(time.monotonic() - began, 1)
             if boots:
                 power.start(restorer.api, entry.guest)
-                probes.await_boot(restorer, entry, subject.check, options["timeout"])
+                probes.await_boot(restorer, entry, subject.check, options.timeout)
                 outcome["booted"] = True
     except Invalid as error:
         outcome["error"] = str(error.finding)
@@ -204,7 +164,7 @@ def _drill(
         if _has_agent(restorer, subject):
             outcome["error"] = f"it does not boot: {reason(error)}"
         else:
-            outcome["error"] = _NO_AGENT.format(seconds=options["timeout"])
+            outcome["error"] = _NO_AGENT.format(seconds=options.timeout)
     except ProxmoxError as error:
         outcome["error"] = f"{'it does not boot' if entry else 'it cannot be restored'}: {reason(error)}"
     if not check_mode:

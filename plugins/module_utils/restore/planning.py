@@ -14,21 +14,21 @@ from typing import Any
 from ..backups.catalog import Backup, Catalog
 from ..backups.saved import Saved
 from ..control.power import find_rebalancing
-from ..core import units, wording
+from ..core import units, variables, wording
 from ..core.effects import DESTROYS, INTERRUPTS
 from ..core.findings import Finding, Invalid, listed, missing
-from ..core.identifiers import read_storage_mapping
+from ..core.identifiers import VMIDS
 from ..guest_config.guest import KINDS, Guest
 from ..guest_config.needs import Needs
 from ..guests.placement import Placement
 from ..lease.lost_node import advice
-from ..resources.new_vmids import VMIDS, NewVmids
+from ..resources.new_vmids import NewVmids
 from ..view import volume_users
 from ..view.cluster import ClusterView
 from ..view.fit import Obstacle, choose_node, list_obstacles, take_space
 from . import choice
-from .choice import Item
 from .journal import Entry
+from .options import RestoredGuest, RestoreOptions
 from .replicas import OldReplicas, failing_jobs
 from .restorer import Restorer
 from .space import Layout, Space
@@ -104,7 +104,7 @@ class RestorePlan:
     def __init__(
         self,
         restorer: Restorer,
-        options: Mapping[str, Any],
+        options: RestoreOptions,
         present: Mapping[int, Guest],
         waiting: Mapping[int, Entry],
     ) -> None:
@@ -115,45 +115,40 @@ class RestorePlan:
         self.findings: list[Finding] = []
         self._targets: set[int] = set()
         self.view = ClusterView(restorer.api, restorer.machine)
-        items = options["guests"]
-        named = {str(one["backup"]).partition(":")[0] if one["backup"] else "" for one in items}
-        storages = named if all(named) and not options["all"] else list(filter(None, [options["backup_storage"]]))
-        vmids = [one["vmid"] for one in items] if not options["all"] and all(one["vmid"] for one in items) else []
+        items = options.guests
+        named = {(one.backup or "").partition(":")[0] for one in items}
+        storages = named if all(named) and not options.all else list(filter(None, [options.backup_storage]))
+        vmids = [] if options.all else choice.list_vmids(items)
         self.catalog = Catalog(self.view, storages, vmids)
-        self.space = Space(self.catalog, checked=options["check_space"])
+        self.space = Space(self.catalog, checked=options.check_space)
 
     def make(self) -> RestorePlan:
-        try:
-            self._mapping = read_storage_mapping(self.options["storages"])
-        except Invalid as error:
-            self.findings.append(error.finding.inside("storages"))
-            return self
-        items = [one for one in self.options["guests"] if not self._resume(one)]
-        if not (items or self.options["all"]):
+        items = [one for one in self.options.guests if not self._resume(one)]
+        if not (items or self.options.all):
             return self
         if self.catalog.problems:
             hint = "To use only one storage, name it"
-            self.findings += [Finding("backup_storage", text, hint) for text in self.catalog.problems]
+            self.findings += [Finding(variables.name("backup_storage"), text, hint) for text in self.catalog.problems]
             return self
-        if self.options["all"] or not all(one["backup"] for one in items):
+        if self.options.all or not all(one.backup for one in items):
             # no error, because a lost node is a common reason for a restore
             for node, storage in self.catalog.offline:
                 problem = f"{node} is offline, so the backups on its storage {storage} are left out"
                 self.findings.append(Finding("", problem, "They may be newer than the chosen ones", warning=True))
-        sources = {one["vmid"] for one in self.options["guests"]}
+        sources = {one.vmid for one in self.options.guests}
         # those that have a node come first, so that others can avoid it
-        for number, item in sorted(enumerate(items), key=lambda one: not one[1]["node"]):
+        for number, item in sorted(enumerate(items), key=lambda one: not one[1].node):
             try:
                 sources.add(vmid := choice.vmid_of(item, self.catalog, self._names))
                 self._add(vmid, item, choice.label(item, number))
             except Invalid as error:
                 self.findings.append(error.finding.inside(choice.label(item, number)))
-        if self.options["all"]:
+        if self.options.all:
             self._add_others([one for one in self.catalog.vmids if one not in sources | self._targets])
             unknown = {one.vmid for one in self.catalog.future()} - {
                 *self.catalog.vmids,
                 *sources,
-                *self.options["exclude"],
+                *self.options.exclude,
             }
             for vmid in sorted(unknown):
                 self.findings += [one.inside(f"guests[{vmid}]") for one in choice.passed_over(self.catalog, vmid)]
@@ -185,32 +180,31 @@ class RestorePlan:
     def _placement(self) -> Placement:
         return Placement(self.view, self.view.maintenance)
 
-    def _resume(self, item: Item, backup: str | None = None) -> bool:
-        entry = self.waiting.get(item.get("new_vmid") or item["vmid"])
-        if entry is None or entry.backup != (backup or item["backup"]):
+    def _resume(self, item: RestoredGuest, backup: str | None = None) -> bool:
+        entry = self.waiting.get(item.new_vmid or item.vmid or 0)
+        if entry is None or entry.backup != (backup or item.backup):
             return False
-        self.resumed[entry.vmid] = entry.start if item.get("start") is None else item["start"]
+        self.resumed[entry.vmid] = entry.start if item.start is None else item.start
         self._targets.add(entry.vmid)
         return True
 
     def _add_others(self, vmids: Sequence[int]) -> None:
         """Guests that only the backups know."""
         newest = max((self.catalog.of(vmid)[0].time for vmid in self.catalog.vmids), default=0)
-        limit = self.options["before"]
-        for vmid in (one for one in vmids if one not in self.options["exclude"]):
-            item: dict[str, Any] = {"vmid": vmid}
+        end = choice.read_limit(self.options.before)
+        for vmid in (one for one in vmids if one not in self.options.exclude):
+            item = RestoredGuest(vmid=vmid)
             try:
-                end = choice.before({"before": limit})
                 if vmid in self.present and not self._may_replace(vmid):
                     self.resumed |= {vmid: self.waiting[vmid].start} if vmid in self.waiting else {}
                     continue
                 if end is not None and self.catalog.of(vmid)[-1].time >= end:
                     continue
-                backup, saved = choice.choose(self.catalog, vmid, {"before": limit})
+                backup, saved = choice.choose(self.catalog, vmid, item, self.options.before)
                 if saved.is_copy:
                     continue
                 if backup.time < min(newest, end or newest) - STALE:
-                    item |= {"start": False, "onboot": False}
+                    item = replace(item, start=False, onboot=False)
                     problem = f"its last backup is much older than the others ({backup}), so it is not started"
                     general = "its last backup is much older than the others, so it is not started"
                     self.findings.append(Finding(f"guests[{vmid}]", problem, warning=True, general=general))
@@ -227,34 +221,34 @@ class RestorePlan:
         return self._allows(self._consent(vmid))
 
     def _allows(self, consent: str) -> bool:
-        return consent in (" ".join(one.split()) for one in self.options["allow_replace"])
+        return consent in (" ".join(one.split()) for one in self.options.allow_replace)
 
-    def _add(self, source: int, item: Item, where: str) -> None:
+    def _add(self, source: int, item: RestoredGuest, where: str) -> None:
         """Raises Invalid."""
-        vmid = source if item.get("new_vmid") is None else item["new_vmid"]
+        vmid = source if item.new_vmid is None else item.new_vmid
         if vmid not in VMIDS:
             raise Invalid(f"expected a VMID from {VMIDS[0]} to {VMIDS[-1]}, found {vmid}")
         if vmid in self._targets:
             raise Invalid(f"the VMID {vmid} is listed twice")
         self._targets.add(vmid)
-        present, wanted = self.present.get(vmid), dict(item)
-        if wanted.get("before") is None and wanted.get("backup") is None:
-            wanted["before"] = self.options["before"]
-        choice.before(wanted)
-        if present and not self.options["all"] and not self.view.is_online(present.node):
+        present, wanted, before = self.present.get(vmid), item, item.before
+        if before is None and item.backup is None:
+            before = self.options.before
+        choice.read_limit(before)
+        if present and not self.options.all and not self.view.is_online(present.node):
             problem = f"{replace(present, name=self._names[vmid]).title} is down with {present.node}, which is offline"
             raise Invalid(problem, f"{advice(present.node)}, or set new_vmid")
         stays = present is not None and not self._may_replace(vmid)
-        known = item.get("name") == self._names.get(vmid) or not (item.get("name") or self.catalog.of(source))
-        if stays and vmid == source and known and not item.get("backup"):
+        known = item.name == self._names.get(vmid) or not (item.name or self.catalog.of(source))
+        if stays and vmid == source and known and not item.backup:
             # it needs no backup
             self._keep(vmid, item)
             return
-        if present is not None and not stays and vmid == source and not item.get("name"):
+        if present is not None and not stays and vmid == source and not item.name:
             # another cluster, or an earlier guest, may have left backups with this VMID
-            wanted["name"] = self._names[vmid]
-        backup, saved = choice.choose(self.catalog, source, wanted)
-        if self._resume({**item, "vmid": vmid}, backup.volume):
+            wanted = replace(item, name=self._names[vmid])
+        backup, saved = choice.choose(self.catalog, source, wanted, before)
+        if self._resume(replace(item, vmid=vmid), backup.volume):
             return
         if present is not None and stays:
             if (present.kind.type, self._names[vmid]) != (backup.type, saved.name):
@@ -262,9 +256,9 @@ class RestorePlan:
                 raise Invalid(problem, f"Set new_vmid, or allow to replace '{self._consent(vmid)}'")
             self._keep(vmid, item)
             return
-        layout = Layout.of(saved, self._mapping)
-        if present is None and not item.get("node"):
-            item = {**item, "avoid_nodes": [*(item.get("avoid_nodes") or ()), *self.view.list_job_targets(vmid)]}
+        layout = Layout.of(saved, self.options.storages)
+        if present is None and not item.node:
+            item = replace(item, avoid_nodes=[*(item.avoid_nodes or ()), *self.view.list_job_targets(vmid)])
         needs = Needs.of_config(Guest(str(vmid), KINDS[backup.type], ""), saved.config)
         needs = replace(needs, storages=(), space=self.space.measure(backup, saved, layout), starts=False)
         node = self._node(
@@ -301,34 +295,42 @@ class RestorePlan:
             problem = f"{node} still has {listed(volumes)} from an earlier guest {vmid}"
             yield Finding("", problem, "The backup is restored beside that data, which may be newer", warning=True)
 
-    def _keep(self, vmid: int, item: Item) -> None:
+    def _keep(self, vmid: int, item: RestoredGuest) -> None:
         if entry := self.waiting.get(vmid):
-            self._resume({**item, "vmid": vmid}, entry.backup)
+            self._resume(replace(item, vmid=vmid), entry.backup)
         else:
             self.kept.append({"vmid": vmid, "name": self._names[vmid], "node": self.present[vmid].node})
 
-    def _job(self, vmid: int, node: str, backup: Backup, saved: Saved, layout: Layout, item: Item) -> Job:
+    def _job(self, vmid: int, node: str, backup: Backup, saved: Saved, layout: Layout, item: RestoredGuest) -> Job:
         """Beside its original, a guest must not have the same MAC address, nor come up with the same IP address unasked."""
         present = self.present.get(vmid)
         twin = vmid != backup.vmid and self._names.get(backup.vmid) == saved.name
         settings = {"unique": True, "onboot": False} if twin else {}
-        settings |= {name: item[name] for name in ("unique", "onboot") if item.get(name) is not None}
+        if item.unique is not None:
+            settings["unique"] = item.unique
+        if item.onboot is not None:
+            settings["onboot"] = item.onboot
         runs = present is not None and (self.restorer.running(present) or present.will_ha_start)
-        start = item.get("start")
+        start = item.start
         if start is None:
             start = runs if present else saved.on("onboot") and not twin
         old = self.restorer.existing(present) if present else None
         return Job(vmid, node, backup, saved, layout, start and not saved.on("template"), settings, old, runs)
 
     def _node(
-        self, item: Item, present: Guest | None, needs: Needs, check: Callable[[str], Iterable[Finding]], backup: Backup
+        self,
+        item: RestoredGuest,
+        present: Guest | None,
+        needs: Needs,
+        check: Callable[[str], Iterable[Finding]],
+        backup: Backup,
     ) -> str:
         """Raises Invalid. If no node passes the C(check), one whose problems are then named."""
-        node = present.node if present else item.get("node") or (None if backup.shared else backup.node)
+        node = present.node if present else item.node or (None if backup.shared else backup.node)
         if not node:
             placement = self._placement
-            apart = {placement.nodes.get(one) for one in item.get("apart_from") or ()}
-            ranked = placement.rank(needs.memory, {*filter(None, apart), *(item.get("avoid_nodes") or ())})
+            apart = {placement.nodes.get(one) for one in item.apart_from or ()}
+            ranked = placement.rank(needs.memory, {*filter(None, apart), *(item.avoid_nodes or ())})
             able = (one for one in ranked if not any(check(one)))
             node = choose_node(self.view, needs, able) or min(ranked, default=backup.node)
         if not self.view.is_online(node):

@@ -23,6 +23,7 @@ from ..backups.saved import COPY_NOTE, Saved
 from ..control import power, settling
 from ..control.tasks import await_tasks
 from ..control.volumes import free_own
+from ..core import variables
 from ..core.errors import ApiError, ProxmoxError, TaskError, writing
 from ..core.wait import Deadline
 from ..definitions.kinds import TAGS
@@ -159,9 +160,10 @@ class Restorer:
                         return entry
         if limits != NewVmids():
             raise ProxmoxError(
-                "spare_vmid: the datacenter option next-id leaves no VMID for a copy.", hint="Widen its range."
+                f"{variables.name('spare_vmid')}: the datacenter option next-id leaves no VMID for a copy.",
+                hint="Widen its range.",
             )
-        raise ProxmoxError(f"spare_vmid: none of the {_SPARES} VMIDs from {first} on is free.")
+        raise ProxmoxError(f"{variables.name('spare_vmid')}: none of the {_SPARES} VMIDs from {first} on is free.")
 
     def _isolate(self, entry: Entry) -> None:
         """In the file, because the API would release the addresses that the original has in an SDN, and keeps C(lxc.*)."""

@@ -28,40 +28,14 @@ from ..history import recording
 from ..machine.machine import Machine
 from ..view.cluster import ClusterView
 from .journal import Entry
+from .options import RestoreOptions
 from .planning import Job, RestorePlan
 from .replicas import OldReplicas
 from .restorer import Restorer
-from .session import SPARE_VMID, Session, opened
-
-GUEST: dict[str, Any] = {
-    "vmid": {"type": "int"},
-    "name": {"type": "str"},
-    "backup": {"type": "str"},
-    "before": {"type": "str"},
-    "new_vmid": {"type": "int"},
-    "node": {"type": "str"},
-    "apart_from": {"type": "list", "elements": "int"},
-    "avoid_nodes": {"type": "list", "elements": "str"},
-    "start": {"type": "bool"},
-    "onboot": {"type": "bool"},
-    "unique": {"type": "bool"},
-}
-ARGUMENTS: dict[str, Any] = {
-    "guests": {"type": "list", "elements": "dict", "default": [], "options": GUEST},
-    "all": {"type": "bool", "default": False},
-    "exclude": {"type": "list", "elements": "int", "default": []},
-    "before": {"type": "str"},
-    "backup_storage": {"type": "str"},
-    "storages": {"type": "dict", "default": {}},
-    "check_space": {"type": "bool", "default": True},
-    "allow_replace": {"type": "list", "elements": "str", "default": []},
-    "defer_start": {"type": "bool", "default": False},
-    "spare_vmid": {"type": "int", "default": SPARE_VMID},
-}
+from .session import Session, opened
 
 
-def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> dict[str, Any]:
-    options = module.params
+def restore_guests(module: Any, options: RestoreOptions, api: Api, machine: Machine) -> dict[str, Any]:
     with opened(module, api, machine, "restore") as session:
         plan = RestorePlan(session.restorer, options, session.present, session.waiting).make()
         judge(module, plan.findings)
@@ -70,14 +44,14 @@ def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> d
             if not module.check_mode:
                 require_reader()
                 with recording.making_entry(job.summary()):
-                    session.waiting[job.vmid] = carry_out(session.restorer, job, options["spare_vmid"])
+                    session.waiting[job.vmid] = carry_out(session.restorer, job, options.spare_vmid)
                 starts[job.vmid] = job.start
             session.changes.append(job.summary())
         resumed = [
             {"vmid": vmid, "backup": session.waiting[vmid].backup, "start": start}
             for vmid, start in plan.resumed.items()
         ]
-        if not options["defer_start"]:
+        if not options.defer_start:
             _start(module, session, starts, [job for job in plan.jobs if module.check_mode and job.start])
     return {
         "changed": bool(session.changes),

@@ -25,7 +25,6 @@ from ..view.cluster import ClusterView
 from .journal import Entry
 from .restorer import COPY, ORIGINAL, STUB, UNFINISHED, WAITING, Restorer
 
-SPARE_VMID = 9_000_000
 _ACTIONS = {
     COPY: "remove the leftover copy,",
     STUB: "remove the interrupted restore of",

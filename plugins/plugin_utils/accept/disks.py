@@ -10,6 +10,7 @@ import statistics
 from collections import Counter
 
 from ...module_utils.accept.disk_targets import is_local
+from ...module_utils.accept.options import DisksOptions, PoolOptions
 from ...module_utils.core import units
 from ...module_utils.storage import luns
 from . import damage, disk_limits
@@ -55,21 +56,18 @@ def _slices(minutes: int) -> list[tuple[str, int]]:
 
 def plan(rack: Rack) -> Plan:
     settings, limits = rack.settings, rack.settings.limits
-    found, guarded = Plan(tools=["fio"], refusal=load_refusal(rack)), {"stop_ms": limits.corosync_stop_ms}
+    found, stop_ms = Plan(tools=["fio"], refusal=load_refusal(rack)), limits.corosync_stop_ms
     counts = []
     for node in rack.nodes:
         skip = sorted({*_shared(rack, node), *_perhaps_shared(rack, node)})
         counts.append(sum(is_local(disk) and disk["name"] not in skip for disk in node.seen["disks"]))
-        found.call("latency", node.name, seconds=_DISK_SECONDS, skip=skip, **guarded)
+        found.call("latency", node.name, DisksOptions(seconds=_DISK_SECONDS, skip=skip, stop_ms=stop_ms))
         for title, seconds in _slices(settings.burn_in_minutes):
-            share = limits.memory_share
-            found.call(
-                "burn", node.name, f"memory: {title}", test="memory", seconds=seconds, memory_share=share, **guarded
-            )
+            memory = DisksOptions(test="memory", seconds=seconds, memory_share=limits.memory_share, stop_ms=stop_ms)
+            found.call("burn", node.name, memory, f"memory: {title}")
         for title, seconds in _slices(settings.burn_in_minutes):
-            found.call(
-                "burn", node.name, f"empty disks: {title}", test="burn_in", seconds=seconds, skip=skip, **guarded
-            )
+            burn_in = DisksOptions(test="burn_in", seconds=seconds, skip=skip, stop_ms=stop_ms)
+            found.call("burn", node.name, burn_in, f"empty disks: {title}")
     found.lines = [
         f"measure {sum(counts)} disks: write to empty ones and to files without a name, and only read the others"
     ]
@@ -77,9 +75,9 @@ def plan(rack: Rack) -> Plan:
         found.lines.append(f"leave out {some(spared)}, which an absent node may share")
     found.seconds = max(counts) * _DISK_SECONDS
     for node in rack.ceph_nodes:
-        found.call("osds", node.name, test="osds")
+        found.call("osds", node.name, DisksOptions(test="osds"))
     if rack.ceph_nodes:
-        found.call("pool", rack.ceph_nodes[0].name, seconds=settings.seconds, **guarded)
+        found.call("pool", rack.ceph_nodes[0].name, PoolOptions(seconds=settings.seconds, stop_ms=stop_ms))
         found.lines.append(f"measure each OSD, and write and read a scratch pool for {settings.seconds} s each")
         found.seconds += 2 * settings.seconds + 20
     if settings.burn_in_minutes:

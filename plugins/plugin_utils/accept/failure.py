@@ -7,8 +7,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
+from ...module_utils.accept.options import (
+    LONGEST_HOLD,
+    CanaryOptions,
+    Echo,
+    FaultOptions,
+    FramesOptions,
+    Peer,
+    PoolOptions,
+    Port,
+    WatchOptions,
+)
 from ...module_utils.core.findings import missing
 from . import function, redundancy
 from .cables import segments
@@ -16,7 +27,6 @@ from .cables.wiring import Wiring
 from .model import Answers, Data, Finding, Node, Outcome, Plan, Rack, Series, answer_to, error_of, some
 
 _PEERS = 4
-_LONGEST_HOLD = 45
 _FAULT_SECONDS, _RESET_SECONDS = 15, 420
 _PROBES = {
     "traffic": "traffic",
@@ -35,11 +45,11 @@ _RESET_CAUSES = {
 
 @dataclass(frozen=True)
 class Link:
-    """C(name): for the IDs of findings. C(options): for the module accept_fault."""
+    """C(name): for the IDs of findings."""
 
     name: str
     title: str
-    options: Data
+    options: FaultOptions
     cause: str
 
 
@@ -51,21 +61,23 @@ def _links(rack: Rack, node: Node) -> Iterator[Link]:
         slow = ", or LACP is slow (bond_lacp_rate)" if bond["lacp"] and bond["rate"] == "slow" else ""
         cause = f"Another member of {name} does not reach all networks, or the switch is slow to notice{slow}"
         for nic in (one for one in bond["members"] if one in wiring.used()):
-            yield Link(nic, nic, {"fault": "member", "nic": nic, **_traffic(rack, node, name, nic)}, cause)
+            yield Link(nic, nic, _of_member(rack, node, name, nic), cause)
     links = rack.cluster["links"].get(node.hostname, {})
     for number in sorted(links, key=int) if len(links) > 1 else ():
         cause = "The other link does not reach all nodes, or the timeouts of corosync are long"
-        yield Link(f"corosync{number}", f"corosync link {number}", {"fault": "corosync", "link": int(number)}, cause)
+        options = FaultOptions(fault="corosync", confirm=rack.settings.confirm, link=int(number))
+        yield Link(f"corosync{number}", f"corosync link {number}", options, cause)
 
 
-def _traffic(rack: Rack, node: Node, bond: str, nic: str) -> Data:
-    """How to see that the bond works: by pings, or else by frames in a network of guests."""
+def _of_member(rack: Rack, node: Node, bond: str, nic: str) -> FaultOptions:
+    """Pings show that the bond works, or else frames in a network of guests."""
+    fault = FaultOptions(fault="member", confirm=rack.settings.confirm, nic=nic)
     if peers := list(_peers(rack, node, nic)):
-        return {"peers": peers}
+        return replace(fault, peers=peers)
     for segment in (one for one in segments.of_guests(rack) if len(one.ports) > 1):
         for port in (one for one in segment.ports.get(node.name, ()) if one.nic == nic):
-            return {"echo": {"run": rack.cluster_name, "bond": bond, "vlan": port.vlan}}
-    return {}
+            return replace(fault, echo=Echo(run=rack.cluster_name, bond=bond, vlan=port.vlan))
+    return fault
 
 
 def _plan_answers(rack: Rack, found: Plan) -> None:
@@ -75,20 +87,19 @@ def _plan_answers(rack: Rack, found: Plan) -> None:
     used = segments.of_guests(rack)
     for node in rack.members:
         uplinks = {port.uplink for one in used for port in one.ports.get(node.name, ())} & set(node.seen["links"])
-        ports = [{"nic": name, "id": number} for number, name in enumerate(sorted(uplinks))]
-        found.call(
-            "answer", node.name, step="answer", run=rack.cluster_name, ports=ports, timeout=int(found.seconds * 20)
-        )
+        ports = [Port(nic=name, id=number) for number, name in enumerate(sorted(uplinks))]
+        options = FramesOptions(step="answer", run=rack.cluster_name, ports=ports, timeout=int(found.seconds * 20))
+        found.call("answer", node.name, options)
 
 
-def _peers(rack: Rack, node: Node, nic: str) -> Iterator[Data]:
+def _peers(rack: Rack, node: Node, nic: str) -> Iterator[Peer]:
     """The next few nodes, in each network that the NIC carries."""
     for segment in segments.of_nodes(rack):
         if any(port.nic == nic for port in segment.ports.get(node.name, ())):
             names = list(segment.addresses)
             at = names.index(node.name)
             for peer in [*names[at + 1 :], *names[:at]][:_PEERS]:
-                yield {"source": segment.addresses[node.name], "address": segment.addresses[peer]}
+                yield Peer(source=segment.addresses[node.name], address=segment.addresses[peer])
 
 
 def _objection(rack: Rack, node: Node) -> str:
@@ -144,17 +155,17 @@ def plan(rack: Rack) -> Plan:
     found = Plan(refusal=_refusal(rack))
     if not rack.cluster or not function.hosts(rack):
         return found
-    hold = min(int(limits.link_seconds) + 5, _LONGEST_HOLD)
+    hold = min(int(limits.link_seconds) + 5, LONGEST_HOLD)
     for node in rack.members:
         links = list(_links(rack, node))
         for link in links:
-            found.call("link", node.name, link.title, confirm=settings.confirm, hold=hold, **link.options)
+            found.call("link", node.name, replace(link.options, hold=hold), link.title)
             found.seconds += _FAULT_SECONDS
         if links:
             found.lines.append(f"{node.name}: take down {some([one.title for one in links])}, for up to {hold} s each")
     _plan_answers(rack, found)
     if rack.ceph_nodes:
-        found.call("probe_pool", rack.ceph_nodes[0].name)
+        found.call("probe_pool", rack.ceph_nodes[0].name, PoolOptions())
     victim, objection = _victim(rack)
     if objection:
         found.lines.append(f"reset no node, because {objection}")
@@ -162,19 +173,15 @@ def plan(rack: Rack) -> Plan:
     observer, nodes = _observer(rack, victim).name, function.hosts(rack)
     shared = [one["storage"] for one in function.storages(rack, "images", nodes) if one["shared"]]
     storage = settings.storage if settings.storage in shared else next(iter(shared), None)
-    canary = {
-        "storage": storage,
-        "bridge": function.bridge(nodes),
-        "kvm": settings.kvm,
-        "spare_vmid": settings.spare_vmid,
-    }
-    found.call("ha_canary", observer, "create", action="create", node=victim.hostname, **canary)
-    found.call("ha_canary", observer, "start", action="start", node=victim.hostname)
-    found.call("ha_canary", observer, "protect", action="protect")
-    watch = {"node": victim.hostname, "timeout": int(max(limits.boot_seconds, limits.ha_seconds, limits.ceph_seconds))}
-    found.call("watch", observer, step="begin", with_guests=settings.with_guests, **watch)
-    found.call("watched", observer, step="collect", **watch)
-    found.call("reset", victim.name, fault="reset", confirm=settings.confirm, with_guests=settings.with_guests)
+    found.call("ha_canary", observer, function.create_canary(rack, victim, storage), "create")
+    found.call("ha_canary", observer, CanaryOptions(action="start", node=victim.hostname), "start")
+    found.call("ha_canary", observer, CanaryOptions(action="protect"), "protect")
+    timeout = int(max(limits.boot_seconds, limits.ha_seconds, limits.ceph_seconds))
+    watch = WatchOptions(step="begin", node=victim.hostname, timeout=timeout, with_guests=settings.with_guests)
+    found.call("watch", observer, watch)
+    found.call("watched", observer, replace(watch, step="collect"))
+    reset = FaultOptions(fault="reset", confirm=settings.confirm, with_guests=settings.with_guests)
+    found.call("reset", victim.name, reset)
     found.lines.append(
         f"RESET {victim.name} {'through its BMC' if victim.has_bmc else 'hard'}, with an HA canary on it"
     )
@@ -218,7 +225,7 @@ def _of_link(node: str, link: Link, answer: Data, series: dict[str, Series], out
     if "outages" not in answer:
         outcome.gap(f"{name}/failover", subject, "not tested", answer)
         return
-    if link.options["fault"] == "member" and not {"peers", "echo"} & link.options.keys():
+    if link.options.fault == "member" and not (link.options.peers or link.options.echo):
         problem = "no traffic was measured, because no network of the nodes, guest or VNet uses its bond"
         outcome.gaps.append(Finding(f"{name}/traffic", subject, problem))
     outcome.checks += 1

@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from ...module_utils.accept.options import CanaryAction, CanaryOptions
 from ...module_utils.api import vm_lock
 from ...module_utils.core.findings import missing
 from .cables.wiring import Wiring
@@ -37,7 +38,7 @@ _LOCKED = "Another process has held the lock of the canary. Look at 'lslocks' an
 
 @dataclass(frozen=True)
 class Action:
-    action: str
+    action: CanaryAction
     node: Node
     source: Node | None = None
 
@@ -100,18 +101,26 @@ def _actions(rack: Rack) -> list[Action]:
     return found
 
 
+def create_canary(rack: Rack, node: Node, storage: str | None) -> CanaryOptions:
+    return CanaryOptions(
+        action="create", node=node.hostname, storage=storage, bridge=bridge(hosts(rack)), kvm=rack.settings.kvm
+    )
+
+
+def _options(rack: Rack, one: Action) -> CanaryOptions:
+    if one.action == "create":
+        return create_canary(rack, one.node, _storage(rack))
+    if one.action == "backup":
+        return CanaryOptions(action="backup", storage=_backup_storage(rack))
+    return CanaryOptions(action=one.action, node=None if one.action == "restore" else one.node.hostname)
+
+
 def plan(rack: Rack) -> Plan:
     if not rack.cluster or not hosts(rack):
         return Plan(refusal="no node can take a guest")
-    nodes, found, vmid = hosts(rack), Plan(), rack.settings.spare_vmid
-    options: dict[str, Data] = {
-        "create": {"storage": _storage(rack), "bridge": bridge(nodes), "kvm": rack.settings.kvm, "spare_vmid": vmid},
-        "backup": {"storage": _backup_storage(rack), "node": None},
-        "restore": {"spare_vmid": vmid, "node": None},
-    }
+    nodes, found = hosts(rack), Plan()
     for one in _actions(rack):
-        arguments = {"action": one.action, "node": one.node.hostname, **options.get(one.action, {})}
-        found.call("canary", nodes[0].name, one.title, **arguments)
+        found.call("canary", nodes[0].name, _options(rack, one), one.title)
         found.seconds += _STEP_SECONDS
     found.lines = [
         f"create a canary on {_storage(rack) or 'no storage'}, and start it on {some([one.name for one in nodes])}"

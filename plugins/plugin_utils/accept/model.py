@@ -12,6 +12,7 @@ from functools import wraps
 from typing import Any, TypeVar
 
 from ...module_utils.core.findings import listed
+from ...module_utils.definitions.option import as_arguments
 from ...module_utils.hardware import smart
 
 Data = Mapping[str, Any]
@@ -66,7 +67,6 @@ class Settings:
     storage: str | None = None
     backup_storage: str | None = None
     reset_node: str | None = None
-    spare_vmid: int = 9_000_000
     kvm: bool = True
 
 
@@ -147,8 +147,8 @@ class Plan:
     calls: dict[str, dict[str, list[Data]]] = field(default_factory=dict)
     refusal: str = ""
 
-    def call(self, name: str, host: str, item: str = "", /, **arguments: Any) -> None:
-        self.calls.setdefault(name, {}).setdefault(host, []).append({"item": item, "arguments": arguments})
+    def call(self, name: str, host: str, options: object, item: str = "") -> None:
+        self.calls.setdefault(name, {}).setdefault(host, []).append({"item": item, "arguments": as_arguments(options)})
 
 
 @dataclass(frozen=True)

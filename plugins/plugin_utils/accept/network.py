@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from typing import Literal
 
+from ...module_utils.accept.options import NetworkOptions
 from . import configuration, nic_errors
 from .cables import segments
 from .cables.arrivals import Arrivals
@@ -20,7 +22,7 @@ _MIGRATION_PORT, _CEPH_PORT = 60050, 7300
 _RECEIVER_SECONDS = 900
 _HEADROOM = 1.15
 # The iperf3 of Proxmox VE 8 has one thread, which does not fill a faster link than this
-_ONE_THREAD_MBIT, _PROCESSES = 25000, 4
+_ONE_THREAD_MBIT = 25000
 _BUSY_PERCENT = 90
 _SHARED = "Corosync shares a cable, a switch or the processors with this load. Give it a link of its own"
 
@@ -56,7 +58,7 @@ def _pace(rack: Rack, segment: Segment, sender: str) -> float:
     return round(load * speed, 3) if load < 1 and speed else 0
 
 
-def _processes(rack: Rack, segment: Segment) -> int:
+def _processes(rack: Rack, segment: Segment) -> Literal[1, 4]:
     """A firewall may allow no other port than C(pve_accept_port)."""
     if rack.settings.port:
         return 1
@@ -64,7 +66,7 @@ def _processes(rack: Rack, segment: Segment) -> int:
         has_one_thread = str(node.seen["proxmox"]["version"]).startswith("8.")
         speed = Wiring(node).speed(segment.ports.get(node.name, [])) or 0
         if has_one_thread and speed > _ONE_THREAD_MBIT:
-            return _PROCESSES
+            return 4
     return 1
 
 
@@ -76,14 +78,13 @@ def plan(rack: Rack) -> Plan:
         port = settings.port or (_CEPH_PORT if for_ceph and "management" not in segment.purposes else _MIGRATION_PORT)
         processes = _processes(rack, segment)
         for sender, receiver in _ring(segment):
-            own = {"address": segment.addresses[sender], "port": port, "processes": processes}
-            found.call(
-                "receive", sender, segment.name, **own, ping=segment.addresses[receiver], seconds=_RECEIVER_SECONDS
-            )
-            load = {"seconds": settings.seconds, "stop_ms": settings.limits.corosync_stop_ms}
-            load["mbit"] = _pace(rack, segment, sender)
-            if segment.addresses[receiver] != segment.addresses[sender]:
-                found.call("load", sender, segment.name, **own, peer=segment.addresses[receiver], **load)
+            own = NetworkOptions(address=segment.addresses[sender], port=port, processes=processes)
+            peer = segment.addresses[receiver]
+            found.call("receive", sender, replace(own, ping=peer, seconds=_RECEIVER_SECONDS), segment.name)
+            if peer != own.address:
+                mbit, stop_ms = _pace(rack, segment, sender), settings.limits.corosync_stop_ms
+                load = replace(own, peer=peer, seconds=settings.seconds, mbit=mbit, stop_ms=stop_ms)
+                found.call("load", sender, load, segment.name)
         found.lines.append(
             f"fill {segment.title} for {settings.seconds} s, in a ring of {len(segment.addresses)} nodes"
         )

@@ -11,12 +11,6 @@ from collections.abc import Collection
 
 from .context import Data
 
-# By module, the variable for each option that a message begins with
-PLACES = {
-    "accept_canary": {"spare_vmid": "pve_accept_spare_vmid"},
-    "guest_drill": {name: f"pve_drill_{name}" for name in ("spare_vmid", "timeout")},
-    "guest_restore": {name: f"pve_restore_{name}" for name in ("backup_storage", "spare_vmid", "storages")},
-}
 # By module, the variable for its list "config". In a plan, a problem begins with the name of the module instead.
 LISTS = {"node_datasets": "pve_storage_datasets", "node_iscsi": "pve_storage_iscsi_logins"}
 # For options that only the command line sets, or that have no variable
@@ -78,8 +72,6 @@ def _reworded(message: object, modules: Collection[str]) -> object:
     for phrase, replacement in PHRASES.items():
         text = text.replace(phrase, replacement)
     for module in modules:
-        for option, variable in PLACES.get(module, {}).items():
-            text = re.sub(rf"(?m)^(- )?{option}: ", rf"\1{variable}: ", text)
         if module in LISTS:
             text = re.sub(rf"(?m)^(- )?(?:config|{module.removeprefix('node_')})\[", rf"\1{LISTS[module]}[", text)
             text = text.replace(_REMOVAL, f"set {LISTS[module]}_remove:")

@@ -167,7 +167,7 @@ argument_specs:
       pve_accept_reset_node:
         type: str
         description: The host to reset. By default, the node with the fewest guests, or the last such node if there is a tie.
-      pve_accept_spare_vmid:
+      pve_accept_spare_vmid:  # generated
         type: int
         default: 9000000
-        description: Lowest VMID to use for the test guest (canary).
+        description: First VMID to try for the test guest (canary) and its restored copy.

@@ -20,25 +20,29 @@ argument_specs:
         type: dict
         default: {}
         description: Maps a VMID or guest name to a command, such as V(pg_isready), that must succeed in the copy of that guest.
-      pve_drill_timeout:
+      pve_drill_timeout:  # generated
         type: int
         default: 600
         description: Time limit in seconds for a copy to boot and pass its check.
-      pve_drill_backup_storage:
+      pve_drill_backup_storage:  # generated
         type: str
-        description: Restrict the search for backups to this storage.
-      pve_drill_storages:
+        description: The only storage on which to look for backups. By default, all storages for backups have to answer.
+      pve_drill_storages:  # generated
         type: dict
         default: {}
-        description: Maps the storages of the original guests to the storages for their copies. V(*) matches all other storages.
-      pve_drill_check_space:
+        description: New storages for the volumes, by the names of the old ones. The key V(*) stands for all others.
+      pve_drill_check_space:  # generated
         type: bool
         default: true
-        description: Require that the storages have room for the full size of a VM's disks, even with thin provisioning.
-      pve_drill_spare_vmid:
+        description: Require that the storages have room. A storage that compresses may need less than estimated. A backup
+          server does not tell how much of a VM's disk is used. If the whole disk does not fit on a thin storage, a restore
+          only warns, but a drill fails.
+      pve_drill_spare_vmid:  # generated
         type: int
         default: 9000000
-        description: Lowest VMID to use for the temporary copies.
+        description: Temporary copies, for a drill or for the trial before a replacement, get the first VMID from this one
+          on that has no guest and no volume. If the datacenter option C(next-id) enforces a range without this VMID, they
+          get the last free VMID of that range.
       pve_drill_parallel:
         type: int
         default: 1

@@ -58,11 +58,10 @@ argument_specs:
         default: []
         description: >-
           VMIDs that a restore of the whole site leaves out. If these guests are in the inventory, they are created empty.
-      pve_restore_before:
+      pve_restore_before:  # generated
         type: str
-        description: >-
-          Use the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). A time without an offset
-          is read as UTC.
+        description: Take the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). A time
+          without an offset is read as UTC.
       pve_restore_replace:
         type: list
         elements: str
@@ -70,23 +69,25 @@ argument_specs:
         description: >-
           Existing guests that may be replaced, each by VMID and name, such as V(110 web). The current data of these guests is
           lost. Only valid as an extra variable.
-      pve_restore_backup_storage:
+      pve_restore_backup_storage:  # generated
         type: str
-        description: Restrict the search for backups to this storage.
-      pve_restore_storages:
+        description: The only storage on which to look for backups. By default, all storages for backups have to answer.
+      pve_restore_storages:  # generated
         type: dict
         default: {}
-        description: Maps the original storages to the storages to restore to. V(*) matches all other storages.
-      pve_restore_check_space:
+        description: New storages for the volumes, by the names of the old ones. The key V(*) stands for all others.
+      pve_restore_check_space:  # generated
         type: bool
         default: true
-        description: >-
-          Check that the target storages have enough free space. A storage with compression may need less space than
-          estimated.
-      pve_restore_spare_vmid:
+        description: Require that the storages have room. A storage that compresses may need less than estimated. A backup
+          server does not tell how much of a VM's disk is used. If the whole disk does not fit on a thin storage, a restore
+          only warns, but a drill fails.
+      pve_restore_spare_vmid:  # generated
         type: int
         default: 9000000
-        description: Lowest VMID to use for the test restore that runs before a guest is replaced.
+        description: Temporary copies, for a drill or for the trial before a replacement, get the first VMID from this one
+          on that has no guest and no volume. If the datacenter option C(next-id) enforces a range without this VMID, they
+          get the last free VMID of that range.
       pve_restore_parallel:
         type: int
         default: 4

@@ -8,31 +8,28 @@ from __future__ import annotations
 
 import contextlib
 import time
-from collections.abc import Mapping
-from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.connection import Api
 from ...ceph.connection import Ceph
-from ...core import identifiers, wording
+from ...core import wording
 from ...core.errors import InputError
 from ...core.findings import missing
 from ...definitions.operation import Result
+from ...definitions.option import read_options
 from ...gate.on_cluster import OnCluster
 from ...lease.lock import held
 from ...machine.machine import Machine
-from ...restore.session import SPARE_VMID
 from ...view.cluster import ClusterView
 from ..canary import Canary
+from ..options import CanaryOptions
 
-_ACTIONS = ("create", "start", "migrate", "backup", "restore", "protect")
 
-
-def _act(canary: Canary, params: Mapping[str, Any]) -> None:
-    action, node = params["action"], params["node"]
+def _act(canary: Canary, options: CanaryOptions) -> None:
+    action, node = options.action, options.node or ""
     if action == "create":
-        canary.create(node, params["storage"], params["bridge"], params["spare_vmid"], kvm=params["kvm"])
+        canary.create(node, options.storage, options.bridge, options.spare_vmid, kvm=options.kvm)
     elif action == "start":
         if canary.node != node:
             # its live migration has failed, which says nothing about this node
@@ -42,47 +39,40 @@ def _act(canary: Canary, params: Mapping[str, Any]) -> None:
     elif action == "migrate":
         canary.migrate(node)
     elif action == "backup":
-        canary.back_up(params["storage"])
+        canary.back_up(options.storage or "")
     elif action == "restore":
-        canary.restore(params["spare_vmid"])
+        canary.restore(options.spare_vmid)
     else:
-        canary.protect(params["timeout"])
+        canary.protect(options.timeout)
 
 
 class AcceptCanary(OnCluster):
     module = "accept_canary"
-    arguments = {
-        "action": {"type": "str", "choices": list(_ACTIONS), "required": True},
-        "node": {"type": "str"},
-        "storage": {"type": "str"},
-        "bridge": {"type": "str"},
-        "kvm": {"type": "bool", "default": True},
-        "spare_vmid": {"type": "int", "default": SPARE_VMID},
-        "timeout": {"type": "int", "default": 600},
-    }
+    options = CanaryOptions
     relations = {
-        "required_if": [*(("action", name, ["node"]) for name in _ACTIONS[:3]), ("action", "backup", ["storage"])]
+        "required_if": [
+            *(("action", name, ["node"]) for name in ("create", "start", "migrate")),
+            ("action", "backup", ["storage"]),
+        ]
     }
     with_ceph = False
 
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
-        params = module.params
+        options = read_options(CanaryOptions, module.params)
         nodes = ClusterView(api).nodes
-        if params["node"] is not None and params["node"] not in nodes:
-            raise InputError(f"node: {missing('node', params['node'], nodes)}.")
-        for option in (name for name in ("storage", "bridge") if params[name] is not None):
-            identifiers.require(option, params[option], r"[A-Za-z][\w.-]*", f"the name of a {option}")
-        api.patience = params["timeout"]
+        if options.node is not None and options.node not in nodes:
+            raise InputError(f"node: {missing('node', options.node, nodes)}.")
+        api.patience = options.timeout
         canary, seconds, source = Canary(api, machine), None, None
         with contextlib.nullcontext() if module.check_mode else held(machine, "acceptance"):
             if not module.check_mode:
-                source, began = canary.node if params["action"] == "migrate" else None, time.monotonic()
-                if source is None or source != params["node"]:
-                    _act(canary, params)
+                source, began = canary.node if options.action == "migrate" else None, time.monotonic()
+                if source is None or source != options.node:
+                    _act(canary, options)
                     seconds = round(time.monotonic() - began, 1)
         changed = module.check_mode or seconds is not None
-        where = f" {'to' if params['action'] == 'migrate' else 'on'} {params['node']}" if params["node"] else ""
-        verb = "back up" if params["action"] == "backup" else params["action"]
+        where = f" {'to' if options.action == 'migrate' else 'on'} {options.node}" if options.node else ""
+        verb = "back up" if options.action == "backup" else options.action
         return {
             "changed": changed,
             "changes": [wording.item(verb, f"the canary{where}")] if changed else [],
@@ -100,23 +90,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  action:
-    description:
-      - V(create) replaces an earlier canary. V(start) stops it first, and moves it to O(node) if it is elsewhere.
-      - V(restore) starts a copy from its backup, as M(baremetal.proxmox.guest_drill) does. V(protect) hands it to HA.
-  node:
-    description: Where it is created or started, or where it migrates to.
-  storage:
-    description: The storage for its disk of 1 GiB, or for its backup. Without one, it has no disk.
-  bridge:
-    description: The bridge for its network device, whose link is down. Without one, it has none.
-  kvm:
-    description: Whether the canary uses hardware virtualization.
-  spare_vmid:
-    description: First VMID to try for the canary and its restored copy.
-  timeout:
-    description: Seconds for each task, and for HA.
 """
     examples = """
 - name: Create the canary

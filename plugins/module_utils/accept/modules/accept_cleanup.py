@@ -12,12 +12,14 @@ from ...api.connection import Api
 from ...ceph.connection import Ceph
 from ...core import wording
 from ...definitions.operation import Result
+from ...definitions.option import read_options
 from ...gate.on_cluster import OnCluster
 from ...lease.lock import held
 from ...machine.machine import Machine, require_root
 from ...restore.session import opened
 from .. import background, own_guests, probes, rearm, scratch_pool, units
 from ..canary import Canary
+from ..options import CleanupOptions
 
 
 def _result(names: list[str]) -> Result:
@@ -48,17 +50,17 @@ def _of_node(machine: Machine, check_mode: bool) -> list[str]:
 
 class AcceptCleanup(OnCluster):
     module = "accept_cleanup"
-    arguments = {"scope": {"type": "str", "choices": ["node", "guests", "pool"], "default": "node"}}
+    options = CleanupOptions
 
     def converge(self, module: AnsibleModule) -> Result:
-        if module.params["scope"] != "node":
+        if read_options(CleanupOptions, module.params).scope != "node":
             return super().converge(module)
         # without the API, which may be what a fault has cut off
         require_root()
         return _result(_of_node(Machine(), module.check_mode))
 
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
-        if module.params["scope"] == "pool":
+        if read_options(CleanupOptions, module.params).scope == "pool":
             if not (ceph and scratch_pool.exists(ceph)):
                 return _result([])
             if not module.check_mode:
@@ -79,11 +81,6 @@ description: Also after a run that was killed. It removes nothing that the tests
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  scope:
-    description:
-      - V(node) undoes a fault on this node, and ends the processes of the tests.
-      - V(guests) removes the canary with its backups, and V(pool) the scratch pool. One node is enough for these.
 """
     examples = """
 - name: Clean up on each node

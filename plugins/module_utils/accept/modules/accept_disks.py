@@ -11,37 +11,30 @@ import contextlib
 from ansible.module_utils.basic import AnsibleModule
 
 from ...ceph.connection import Ceph
-from ...core.errors import InputError
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.machine import Machine, require_root
 from .. import burn_in, disk_latency, disk_targets, load, scratch_pool
+from ..options import DisksOptions
 
 
 class AcceptDisks(Operation):
     module = "accept_disks"
-    arguments = {
-        "test": {"type": "str", "choices": ["latency", "osds", "burn_in", "memory"], "default": "latency"},
-        "seconds": {"type": "int", "default": 3},
-        "skip": {"type": "list", "elements": "str", "default": []},
-        "memory_share": {"type": "float", "default": 0.75},
-        **load.ARGUMENTS,
-    }
+    options = DisksOptions
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
-        machine, params = Machine(), module.params
-        test, seconds = params["test"], params["seconds"]
-        if seconds < 1 or not 0 < params["memory_share"] <= 0.9:
-            raise InputError("Expected seconds above 0, and a memory_share above 0 and up to 0.9.")
+        machine, options = Machine(), read_options(DisksOptions, module.params)
+        test, seconds = options.test, options.seconds
         if test == "osds":
             return {"changed": False, "disks": self._osds(module, machine)}
-        targets = [] if test == "memory" else disk_targets.find(machine, params["skip"])
+        targets = [] if test == "memory" else disk_targets.find(machine, options.skip)
         if module.check_mode:
             tested = [one for one in targets if test == "latency" or one.method == "raw"]
             return {"changed": False, "disks": [{"name": one.name, "method": one.method} for one in tested]}
-        guard = load.Guard(machine, params["stop_ms"])
+        guard = load.Guard(machine, options.stop_ms)
         if test == "memory":
-            return {"changed": False, "memory": burn_in.of_memory(machine, guard, params["memory_share"], seconds)}
+            return {"changed": False, "memory": burn_in.of_memory(machine, guard, options.memory_share, seconds)}
         if test == "burn_in":
             return {"changed": False, "disks": burn_in.of_disks(machine, guard, targets, seconds)}
         return {"changed": False, "disks": [disk_latency.measure(machine, guard, one, seconds) for one in targets]}
@@ -64,19 +57,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  test:
-    description:
-      - V(latency) measures synchronous writes of 4 KiB with fio on one disk after another, and V(osds) with Ceph on each OSD.
-      - V(burn_in) writes to all empty disks at once and reads the data back. V(memory) does that with stress-ng.
-  seconds:
-    description: Duration for each disk, or of the burn-in.
-  skip:
-    description: Kernel names of disks to skip, such as V(sdb).
-  memory_share:
-    description: The part of the available memory to test.
-  stop_ms:
-    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
 """
     examples = """
 - name: Measure all disks

@@ -14,6 +14,7 @@ from ...cluster.membership import read_membership
 from ...core import wording
 from ...core.errors import InputError
 from ...definitions.operation import Result
+from ...definitions.option import read_options
 from ...gate.on_cluster import OnCluster
 from ...lease.identity import Run
 from ...lease.lock import held
@@ -21,21 +22,15 @@ from ...lease.record import Record
 from ...machine.machine import Machine
 from ...network.ping import Target
 from .. import echo, link_faults, probes, reset, scratch_pool
+from ..options import FaultOptions
 
-_PEER = {"source": {"type": "str", "required": True}, "address": {"type": "str", "required": True}}
-_ECHO = {
-    "run": {"type": "str", "required": True},
-    "bond": {"type": "str", "required": True},
-    "vlan": {"type": "int", "default": 0},
-}
 _STEPS = {"member": "network", "corosync": "network", "reset": "reboot"}
-# Nodes fence after 60 seconds without quorum
-_LONGEST_HOLD = 45
 
 
-def _require_consent(module: AnsibleModule, machine: Machine, step: str) -> None:
+def _require_consent(module: AnsibleModule, machine: Machine, options: FaultOptions) -> None:
+    step = _STEPS[options.fault]
     name = read_membership(machine).name or machine.hostname
-    if module.params["confirm"] != name:
+    if options.confirm != name:
         raise InputError(f"confirm: expected the name of the cluster, {name}.")
     entered = Record(machine).read().steps.get(machine.hostname)
     if not module.check_mode and not (entered and (entered.run, entered.kind) == (Run.current().id, step)):
@@ -48,44 +43,33 @@ def _with_pool(ceph: Ceph | None) -> Ceph | None:
 
 class AcceptFault(OnCluster):
     module = "accept_fault"
-    arguments = {
-        "fault": {"type": "str", "choices": list(_STEPS), "required": True},
-        "confirm": {"type": "str", "required": True},
-        "nic": {"type": "str"},
-        "link": {"type": "int"},
-        "peers": {"type": "list", "elements": "dict", "default": [], "options": _PEER},
-        "echo": {"type": "dict", "options": _ECHO},
-        "hold": {"type": "int", "default": 15},
-        "with_guests": {"type": "bool", "default": False},
-    }
+    options = FaultOptions
     relations = {"required_if": [("fault", "member", ["nic"]), ("fault", "corosync", ["link"])]}
 
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
-        params = module.params
-        if not 1 <= params["hold"] <= _LONGEST_HOLD:
-            raise InputError(f"hold: expected 1 to {_LONGEST_HOLD} seconds, found {params['hold']}.")
-        _require_consent(module, machine, _STEPS[params["fault"]])
-        if params["fault"] == "reset":
-            if not params["with_guests"]:
+        options = read_options(FaultOptions, module.params)
+        _require_consent(module, machine, options)
+        if options.fault == "reset":
+            if not options.with_guests:
                 reset.require_spare(api, machine, machine.hostname)
             if not module.check_mode:
                 reset.trigger(machine)
             return _result("reset", machine.hostname)
-        if params["fault"] == "member":
-            fault = link_faults.of_member(machine, params["nic"])
+        if options.fault == "member":
+            fault = link_faults.of_member(machine, options.nic or "")
         else:
-            fault = link_faults.of_corosync(machine, params["link"])
+            fault = link_faults.of_corosync(machine, options.link or 0)
         if module.check_mode:
             return _result("interrupt", fault.title)
         attempts = {"cluster": probes.cluster(machine)}
-        if params["peers"]:
-            attempts["traffic"] = probes.traffic([Target(one["source"], one["address"]) for one in params["peers"]])
-        elif asked := params["echo"]:
-            attempts["traffic"] = echo.Asker(asked["run"], asked["bond"], asked["vlan"])
+        if options.peers:
+            attempts["traffic"] = probes.traffic([Target(one.source, one.address) for one in options.peers])
+        elif asked := options.echo:
+            attempts["traffic"] = echo.Asker(asked.run, asked.bond, asked.vlan)
         if pooled := _with_pool(ceph):
             attempts["ceph"] = probes.storage(pooled, machine.hostname)
         with held(machine, "acceptance"):
-            return {**_result("interrupt", fault.title), **link_faults.test(machine, fault, attempts, params["hold"])}
+            return {**_result("interrupt", fault.title), **link_faults.test(machine, fault, attempts, options.hold)}
 
     documentation = """
 short_description: Take a link of a node down for a moment, or reset the node
@@ -96,37 +80,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  fault:
-    description:
-      - V(member) takes O(nic) down. V(corosync) drops the packets of O(link).
-      - V(reset) restarts the node three seconds later, without stopping anything. See M(baremetal.proxmox.accept_watch).
-  confirm:
-    description: The name of the cluster.
-  nic:
-    description: A member of a bond.
-  link:
-    description: The number of a corosync link.
-  peers:
-    description: Addresses to ping meanwhile.
-    suboptions:
-      source:
-        description: An address of this node.
-      address:
-        description: The address of the peer.
-  echo:
-    description: If O(peers) is empty, probe with Ethernet frames. M(baremetal.proxmox.accept_frames) must answer them.
-    suboptions:
-      run:
-        description: Must match the C(run) passed to M(baremetal.proxmox.accept_frames).
-      bond:
-        description: The bond to send on.
-      vlan:
-        description: The tag, V(0) for none.
-  hold:
-    description: Seconds that the link stays down at most, up to 45. It comes back as soon as everything works without it.
-  with_guests:
-    description: Reset the node even if it has guests.
 """
     examples = """
 - name: Take a member of the bond down

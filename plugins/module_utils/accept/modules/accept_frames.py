@@ -7,69 +7,45 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ...core.errors import InputError
 from ...definitions.operation import Operation, Result
+from ...definitions.option import as_arguments, read_options
 from ...machine.machine import Machine, require_root
 from .. import echo, frames, nic_counters, switch_ports
 from ..background import Background
-
-_SEGMENT = {
-    "id": {"type": "int", "required": True},
-    "vlan": {"type": "int", "default": 0},
-    "mtu": {"type": "int", "default": 1500},
-}
-_PORT = {
-    "nic": {"type": "str", "required": True},
-    "id": {"type": "int", "required": True},
-    "bonded": {"type": "bool", "default": False},
-    "segments": {"type": "list", "elements": "dict", "default": [], "options": _SEGMENT},
-}
-
-
-def _check(machine: Machine, ports: list[dict[str, Any]]) -> None:
-    known = {link["ifname"] for link in machine.links()}
-    for port in ports:
-        if port["nic"] not in known:
-            raise InputError(f"ports: this node has no NIC {port['nic']}.")
-        for one in port["segments"]:
-            numbers = (port["id"], one["id"], one["mtu"] - frames.SMALL - 4, one["mtu"])
-            if one["vlan"] not in range(4095) or not all(number in range(1 << 16) for number in numbers):
-                raise InputError(f"ports[{port['nic']}]: expected VLANs up to 4094, and IDs and MTUs up to 65535.")
+from ..options import FramesOptions
 
 
 class AcceptFrames(Operation):
     module = "accept_frames"
-    arguments = {
-        "step": {"type": "str", "choices": ["listen", "send", "collect", "answer"], "required": True},
-        "run": {"type": "str", "required": True},
-        "ports": {"type": "list", "elements": "dict", "required": True, "options": _PORT},
-        "timeout": {"type": "int", "default": 900},
-        "lldp_seconds": {"type": "int", "default": 35},
-    }
+    options = FramesOptions
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
-        machine, params = Machine(), module.params
-        _check(machine, params["ports"])
-        listener, nics = Background(machine, "listener"), [port["nic"] for port in params["ports"]]
+        machine, options = Machine(), read_options(FramesOptions, module.params)
+        listener, nics = Background(machine, "listener"), [port.nic for port in options.ports]
+        known = {link["ifname"] for link in machine.links()}
+        for nic in nics:
+            if nic not in known:
+                raise InputError(f"ports: this node has no NIC {nic}.")
         if module.check_mode:
             return {"changed": False}
-        if params["step"] == "listen":
-            listener.start(partial(frames.listen, params["run"], nics), max(params["timeout"], 1))
-            switch_ports.begin(machine, params["timeout"])
+        if options.step == "listen":
+            listener.start(partial(frames.listen, options.run, nics), max(options.timeout, 1))
+            switch_ports.begin(machine, options.timeout)
             return {"changed": False, "listening": True, "counters": nic_counters.read(machine)}
-        if params["step"] == "answer":
-            Background(machine, "responder").start(partial(echo.answer, params["run"], nics), max(params["timeout"], 1))
+        if options.step == "answer":
+            Background(machine, "responder").start(partial(echo.answer, options.run, nics), max(options.timeout, 1))
             return {"changed": False, "listening": True}
-        if params["step"] == "send":
-            rounds = {port["nic"]: frames.rounds(port) for port in params["ports"]}
-            return {"changed": False, "errors": frames.send(params["run"], params["ports"]), "rounds": rounds}
+        if options.step == "send":
+            ports = [as_arguments(port) for port in options.ports]
+            rounds = {port["nic"]: frames.rounds(port) for port in ports}
+            return {"changed": False, "errors": frames.send(options.run, ports), "rounds": rounds}
         heard = listener.end()
-        lldp = switch_ports.read(machine, nics, params["lldp_seconds"])
+        lldp = switch_ports.read(machine, nics, options.lldp_seconds)
         return {"changed": False, "heard": heard, "lldp": lldp, "counters": nic_counters.read(machine)}
 
     documentation = """
@@ -82,35 +58,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  step:
-    description:
-      - V(listen) starts a process that V(collect) ends.
-      - V(answer) starts one that answers M(baremetal.proxmox.accept_fault) on these bonds or NICs.
-  run:
-    description: Any text that is the same on all nodes, and differs from that of other runs.
-  ports:
-    description: The NICs of this node.
-    suboptions:
-      nic:
-        description: Its name.
-      id:
-        description: A number that no other NIC of any node has.
-      bonded:
-        description: Whether it is a member of a bond.
-      segments:
-        description: The networks to send on.
-        suboptions:
-          id:
-            description: The number of the network, on all nodes.
-          vlan:
-            description: Its tag on this NIC, V(0) for none.
-          mtu:
-            description: The largest payload to send.
-  timeout:
-    description: Listener timeout in seconds.
-  lldp_seconds:
-    description: Time that V(collect) waits for the switches to name their ports.
 """
     examples = """
 - name: Send on VLAN 30

@@ -14,18 +14,20 @@ from ...api.client import Client
 from ...api.connection import Api
 from ...ceph import connection
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.machine import Machine, require_root
 from .. import survey
+from ..options import InfoOptions
 
 
 class AcceptInfo(Operation):
     module = "accept_info"
-    arguments = {"gather": {"type": "str", "choices": ["node", "cluster"], "default": "node"}}
+    options = InfoOptions
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
         machine = Machine()
-        if module.params["gather"] == "node":
+        if read_options(InfoOptions, module.params).gather == "node":
             ceph = machine.has_proxmox and connection.installed() and connection.has_monitors()
             return {"changed": False, "node": {**survey.of_node(machine), "ceph": ceph}}
         machine.require_pmxcfs()
@@ -38,9 +40,6 @@ description: For C(playbooks/accept.yml). It changes nothing.
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  gather:
-    description: V(node) reads this machine. V(cluster) reads what all nodes share, so one of them is enough.
 """
     examples = """
 - name: Read the state of the bonds

@@ -6,65 +6,42 @@
 
 from __future__ import annotations
 
-import ipaddress
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ...core.errors import InputError
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.machine import Machine, require_root
 from ...network.ping import Target
 from .. import load, nic_counters, throughput
+from ..options import NetworkOptions
 
 _PINGS = 11
 
 
-def _check_address(name: str, address: str | None) -> None:
-    if address is None:
-        return
-    try:
-        ipaddress.ip_address(address)
-    except ValueError as error:
-        raise InputError(f"{name}: {error}.") from None
-
-
 class AcceptNetwork(Operation):
     module = "accept_network"
-    arguments = {
-        "address": {"type": "str", "required": True},
-        "peer": {"type": "str"},
-        "port": {"type": "int", "default": 60050},
-        "processes": {"type": "int", "default": 1, "choices": [1, 2, 4, 8]},
-        "ping": {"type": "str"},
-        "seconds": {"type": "int", "default": 10},
-        "mbit": {"type": "float", "default": 0.0},
-        **load.ARGUMENTS,
-    }
+    options = NetworkOptions
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
-        machine, params = Machine(), module.params
-        if params["address"] not in machine.addresses():
-            raise InputError(f"address: this node does not have {params['address']}.")
-        for name in ("peer", "ping"):
-            _check_address(name, params[name])
-        ports = range(params["port"], params["port"] - params["processes"], -1)
-        if params["seconds"] < 1 or params["mbit"] < 0 or min(ports) < 1 or max(ports) > 65535:
-            raise InputError("Expected seconds above 0, mbit of at least 0, and a port from 1 to 65535.")
+        machine, options = Machine(), read_options(NetworkOptions, module.params)
+        if options.address not in machine.addresses():
+            raise InputError(f"address: this node does not have {options.address}.")
+        ports = range(options.port, options.port - options.processes, -1)
         if module.check_mode:
             return {"changed": False}
         found: dict[str, Any] = {"changed": False}
-        if params["ping"]:
-            found["idle_ms"] = load.ping([Target(params["address"], params["ping"])], _PINGS, 1.0)[0]
-        if params["peer"] is None:
-            throughput.serve(machine, params["address"], ports, params["seconds"])
+        if options.ping:
+            found["idle_ms"] = load.ping([Target(options.address, options.ping)], _PINGS, 1.0)[0]
+        if options.peer is None:
+            throughput.serve(machine, options.address, ports, options.seconds)
             found["listening"] = True
         else:
-            guard = load.Guard(machine, params["stop_ms"])
-            found |= throughput.measure(
-                guard, params["address"], params["peer"], ports, params["seconds"], params["mbit"]
-            )
+            guard = load.Guard(machine, options.stop_ms)
+            found |= throughput.measure(guard, options.address, options.peer, ports, options.seconds, options.mbit)
         return found | {"counters": nic_counters.read(machine)}
 
     documentation = """
@@ -75,25 +52,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  address:
-    description: The address of this node in the network.
-  peer:
-    description: The address to send to. Without it, this node starts to receive.
-  port:
-    description: TCP port of the receiver. By default, the last one for migrations.
-  processes:
-    description: Number of iperf3 processes that share the streams, the same at both ends. They use the ports from O(port) down.
-    version_added: 0.4.0
-  ping:
-    description: An address to which the latency is measured first.
-    version_added: 0.4.0
-  seconds:
-    description: How long to send, or the time after which the receiver ends by itself.
-  mbit:
-    description: The most to send, in Mbit/s. V(0) fills the network.
-  stop_ms:
-    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
 """
     examples = """
 - name: Receive

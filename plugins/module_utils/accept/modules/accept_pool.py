@@ -14,17 +14,20 @@ from ...api.connection import Api
 from ...ceph.connection import Ceph, NotAvailable
 from ...core import wording
 from ...definitions.operation import Result
+from ...definitions.option import read_options
 from ...gate.on_cluster import OnCluster
 from ...lease.lock import held
 from ...machine.machine import Machine
 from .. import load, scratch_pool
+from ..options import PoolOptions
 
 
 class AcceptPool(OnCluster):
     module = "accept_pool"
-    arguments = {"seconds": {"type": "int", "default": 0}, **load.ARGUMENTS}
+    options = PoolOptions
 
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
+        options = read_options(PoolOptions, module.params)
         if ceph is None:
             raise NotAvailable
         with contextlib.nullcontext() if module.check_mode else held(machine, "acceptance"):
@@ -32,9 +35,9 @@ class AcceptPool(OnCluster):
             if not module.check_mode:
                 # it also completes a pool that a killed run has begun
                 scratch_pool.create(ceph)
-                if (seconds := module.params["seconds"]) > 0:
-                    guard = load.Guard(machine, module.params["stop_ms"])
-                    measured = {"throughput": scratch_pool.throughput(ceph, guard, seconds)}
+                if options.seconds > 0:
+                    guard = load.Guard(machine, options.stop_ms)
+                    measured = {"throughput": scratch_pool.throughput(ceph, guard, options.seconds)}
         return {
             "changed": not existed,
             "changes": [] if existed else [wording.item("create", scratch_pool.NAME, kind="Ceph pool")],
@@ -50,11 +53,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  seconds:
-    description: How long C(rados bench) writes, and then reads. It fills at most a tenth of the free space.
-  stop_ms:
-    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
 """
     examples = """
 - name: Measure Ceph

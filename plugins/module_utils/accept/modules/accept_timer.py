@@ -56,7 +56,6 @@ def _install(machine: Machine) -> None:
 
 class AcceptTimer(Operation):
     module = "accept_timer"
-    arguments = {}
     lock = True
 
     def converge(self, module: AnsibleModule) -> Result:
@@ -82,7 +81,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options: {}
 """
     examples = """
 - name: Start the timer before the first fault

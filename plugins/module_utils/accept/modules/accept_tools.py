@@ -9,17 +9,19 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.machine import Machine, require_root
 from .. import tools
+from ..options import ToolsOptions
 
 
 class AcceptTools(Operation):
     module = "accept_tools"
-    arguments = {"name": {"type": "list", "elements": "str", "choices": list(tools.TOOLS), "required": True}}
+    options = ToolsOptions
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
-        return tools.install(Machine(), module.params["name"], check=module.check_mode)
+        return tools.install(Machine(), read_options(ToolsOptions, module.params).name, check=module.check_mode)
 
     documentation = """
 short_description: Install the tools of the acceptance tests
@@ -27,9 +29,6 @@ description: Installs them as M(baremetal.proxmox.packages) does, but neither st
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  name:
-    description: The packages.
 """
     examples = """
 - name: Install what the stage cabling needs

@@ -16,9 +16,11 @@ from ...api.client import Client
 from ...api.connection import Api
 from ...ceph.connection import Ceph
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.machine import Machine, require_root
 from .. import reset, scratch_pool
 from ..background import Background
+from ..options import WatchOptions
 
 # For the probes to start and to end
 _MARGIN_SECONDS = 120
@@ -26,31 +28,26 @@ _MARGIN_SECONDS = 120
 
 class AcceptWatch(Operation):
     module = "accept_watch"
-    arguments = {
-        "step": {"type": "str", "choices": ["begin", "collect"], "required": True},
-        "node": {"type": "str", "required": True},
-        "timeout": {"type": "int", "default": 900},
-        "with_guests": {"type": "bool", "default": False},
-    }
+    options = WatchOptions
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
-        params = module.params
+        options = read_options(WatchOptions, module.params)
         if module.check_mode:
             return {"changed": False}
         watch = Background(Machine(), "watch")
-        limit = reset.ONSET_SECONDS + max(params["timeout"], 0) + _MARGIN_SECONDS
-        if params["step"] == "collect":
+        limit = reset.ONSET_SECONDS + max(options.timeout, 0) + _MARGIN_SECONDS
+        if options.step == "collect":
             return {"changed": False, **watch.result(limit)}
         ceph = Ceph.from_module(module)
 
         def observe(ready: Callable[[], None], _ended: threading.Event) -> Result:
             machine = Machine()
             with contextlib.closing(Api(Client.local(timeout=10))) as api:
-                if not params["with_guests"]:
-                    reset.require_spare(api, machine, params["node"])
+                if not options.with_guests:
+                    reset.require_spare(api, machine, options.node)
                 pooled = ceph if ceph and scratch_pool.exists(ceph) else None
-                return reset.observe(api, machine, pooled, params["node"], params["timeout"], ready)
+                return reset.observe(api, machine, pooled, options.node, options.timeout, ready)
 
         watch.start(observe, limit)
         return {"changed": False, "watching": True}
@@ -63,15 +60,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  step:
-    description: V(begin) starts a process, which waits three minutes for the reset. V(collect) waits for its end.
-  node:
-    description: The node that is reset.
-  timeout:
-    description: Seconds from the reset until the module stops observing the node.
-  with_guests:
-    description: Start even if O(node) has guests.
 """
     examples = """
 - name: Watch the reset

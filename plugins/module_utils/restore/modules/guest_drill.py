@@ -11,19 +11,21 @@ from ansible.module_utils.basic import AnsibleModule
 from ...api.connection import Api
 from ...ceph.connection import Ceph
 from ...definitions.operation import Result
+from ...definitions.option import read_options
 from ...gate.on_cluster import OnCluster
 from ...machine.machine import Machine
 from ...resources.plain_vmids import TakesVmids
-from ..drill import ARGUMENTS, converge
+from ..drill import drill_guests
+from ..options import DrillOptions
 
 
 class GuestDrill(TakesVmids, OnCluster):
     module = "guest_drill"
-    arguments = ARGUMENTS
+    options = DrillOptions
     with_ceph = False
 
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
-        return converge(module, api, machine, ceph)
+        return drill_guests(module, read_options(DrillOptions, module.params), api, machine)
 
     documentation = """
 short_description: Test that backups can be restored and booted
@@ -36,28 +38,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.restore
-options:
-  guests:
-    description:
-      - Guests to test, one after another. Each needs O(guests[].vmid), O(guests[].name) or O(guests[].backup).
-      - An item can be a plain VMID, as in V([110, 120]).
-    suboptions:
-      vmid:
-        description: VMID of the guest.
-      name:
-        description: Name of the guest.
-      backup:
-        description: Volume ID of the backup. By default, the latest one.
-      check:
-        description:
-          - A command that runs in the copy until it exits with 0, through C(pct exec) or the guest agent.
-          - It is split into words as by a shell, but no shell runs it. Others can see it, so it must hold no secret.
-  max_age:
-    description: Leave out guests whose last drill has passed within this time, such as V(7d). By default, all are tested again.
-  timeout:
-    description: Time limit in seconds for a copy to boot and pass its check.
-  fail:
-    description: Fail after the last guest if a drill has failed. With V(false), look at RV(drills).
 """
     examples = """
 - name: Prove the backup of the database

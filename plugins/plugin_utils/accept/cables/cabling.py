@@ -7,8 +7,11 @@
 from __future__ import annotations
 
 import uuid
+from dataclasses import replace
 
 from ....module_utils.accept import frames
+from ....module_utils.accept.options import FramesOptions, Port, PortSegment
+from ....module_utils.definitions.option import as_arguments
 from .. import configuration, link_speeds, nic_errors
 from ..model import Answers, Data, Finding, Outcome, Plan, Rack, answer_to, some
 from . import cable_faults, frame_counts, lossy_ports, lost_frames, segments
@@ -28,20 +31,20 @@ def plan(rack: Rack) -> Plan:
     found, most = Plan(tools=["lldpd"]), 0
     for node in rack.nodes:
         wiring = Wiring(node)
-        ports: list[Data] = []
+        ports: list[Port] = []
         for nic, used in (one for one in wiring.used().items() if one[0] in node.seen["nics"]):
             own = [
-                {"id": number, "vlan": port.vlan, "mtu": min(segment.mtu, wiring.mtu(nic))}
+                PortSegment(id=number, vlan=port.vlan, mtu=min(segment.mtu, wiring.mtu(nic)))
                 for number, segment in enumerate(tested)
                 for port in segment.ports.get(node.name, ())
                 if port.nic == nic
             ]
-            ports.append({"nic": nic, "id": places.index((node.name, nic)), "bonded": used.bonded, "segments": own})
-        most = max(most, sum(frames.rounds(port) * frames.per_round(port) for port in ports))
-        bare = [{**port, "segments": []} for port in ports]
-        found.call("listen", node.name, step="listen", run=run, ports=bare)
-        found.call("send", node.name, step="send", run=run, ports=ports)
-        found.call("collect", node.name, step="collect", run=run, ports=bare, lldp_seconds=_LLDP_SECONDS)
+            ports.append(Port(nic=nic, id=places.index((node.name, nic)), bonded=used.bonded, segments=own))
+        most = max(most, sum(frames.rounds(port) * frames.per_round(port) for port in map(as_arguments, ports)))
+        bare = [replace(port, segments=[]) for port in ports]
+        found.call("listen", node.name, FramesOptions(step="listen", run=run, ports=bare))
+        found.call("send", node.name, FramesOptions(step="send", run=run, ports=ports))
+        found.call("collect", node.name, FramesOptions(step="collect", run=run, ports=bare, lldp_seconds=_LLDP_SECONDS))
     found.lines = [f"read link, error counters, LACP state and switch port of {len(places)} NICs"]
     found.lines += [f"send frames of {one.mtu} bytes in {one.title} on {some(list(one.ports))}" for one in tested]
     found.seconds = most * frames.PAUSE + _LLDP_SECONDS

@@ -11,6 +11,7 @@ import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from ....module_utils.accept.options import CleanupOptions, InfoOptions, ToolsOptions
 from ....module_utils.core.findings import Invalid, listed, one_line
 from ....module_utils.core.formats import NewerFormat
 from ....module_utils.hardware.serials import is_distinctive
@@ -19,6 +20,7 @@ from ...guests.phases import guest
 from ...health import result_files
 from ...health.phases import verify
 from ...health.report import page
+from ...inventory.values import arguments
 from ...shutdown.phases import power
 from ...steps import gate
 from ...steps.context import Data, Host, cached
@@ -29,18 +31,7 @@ from ..model import Limits, Node, Rack, Settings, error_of
 
 PHASE = Phase("accept", compared=False, run_by="playbooks/accept.yml")
 _REASON = "acceptance"
-_SETTINGS = (
-    "confirm",
-    "with_guests",
-    "seconds",
-    "burn_in_minutes",
-    "port",
-    "storage",
-    "backup_storage",
-    "reset_node",
-    "spare_vmid",
-)
-_SCOPES = ("guests", "pool")
+_SETTINGS = ("confirm", "with_guests", "seconds", "burn_in_minutes", "port", "storage", "backup_storage", "reset_node")
 
 
 def _hosts(host: Host) -> list[Host]:
@@ -168,7 +159,7 @@ def survey(host: Host) -> Work:
 @PHASE.step("accept_info", reads=True)
 def cluster(host: Host) -> Work:
     if _source(host) is host:
-        yield Call({"gather": "cluster"})
+        yield Call(arguments(InfoOptions, gather="cluster"))
 
 
 @PHASE.step("bmc", reads=True)
@@ -257,14 +248,15 @@ def clear_node(host: Host) -> Work:
 @PHASE.step("accept_cleanup")
 def clear_cluster(host: Host) -> Work:
     if host.name == host.answer("accept.plan")["keeper"]:
-        with_ceph = host.answer("accept.survey")["node"]["ceph"]
-        yield from (Call({"scope": scope}, item=scope) for scope in _SCOPES if with_ceph or scope != "pool")
+        yield Call(arguments(CleanupOptions, scope="guests"), item="guests")
+        if host.answer("accept.survey")["node"]["ceph"]:
+            yield Call(arguments(CleanupOptions, scope="pool"), item="pool")
 
 
 @PHASE.step("accept_tools")
 def tools(host: Host) -> Work:
     if names := host.answer("accept.plan")["tools"].get(host.name):
-        yield Call({"name": names})
+        yield Call(arguments(ToolsOptions, name=names))
 
 
 def _leftovers(host: Host) -> Iterator[str]:

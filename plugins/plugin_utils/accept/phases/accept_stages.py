@@ -6,6 +6,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ....module_utils.accept.options import CanaryOptions
 from ....module_utils.core.effects import Change
 from ...steps import gate
 from ...steps.context import Host
@@ -21,7 +25,7 @@ def _calls(host: Host, step: str) -> Work:
     return (Call(one["arguments"], item=one["item"]) for one in planned(host, step))
 
 
-def _counted(host: Host, step: str, *, named: bool = False) -> Work:
+def _counted(host: Host, step: str, *, named: bool = False) -> Iterator[Call]:
     """C(named): the calls change nothing, so that only their names can show the progress."""
     calls = planned(host, step)
     for number, one in enumerate(calls, 1):
@@ -30,6 +34,13 @@ def _counted(host: Host, step: str, *, named: bool = False) -> Work:
             **({"notes": [f"{host.name}: {one['item']}"]} if named else {}),
         }
         yield Call(one["arguments"], item=one["item"], returns=shown)
+
+
+def _of_canary(host: Host, step: str) -> Work:
+    for call in _counted(host, step):
+        spare_vmid = host.values["pve_accept_spare_vmid"]
+        options = host.values.fill("pve_accept", CanaryOptions, **{**call.arguments, "spare_vmid": spare_vmid})
+        yield replace(call, arguments=options)
 
 
 def _everywhere(host: Host, step: str) -> list[str]:
@@ -125,7 +136,7 @@ def burn(host: Host) -> Work:
 
 @PHASE.step("accept_canary")
 def canary(host: Host) -> Work:
-    return _counted(host, "canary")
+    return _of_canary(host, "canary")
 
 
 # -- failure
@@ -201,7 +212,7 @@ def arm(host: Host) -> Work:
 
 @PHASE.step("accept_canary")
 def ha_canary(host: Host) -> Work:
-    return _counted(host, "ha_canary") if "changes" in host.answer("accept.arm") and not _halt(host) else ()
+    return _of_canary(host, "ha_canary") if "changes" in host.answer("accept.arm") and not _halt(host) else ()
 
 
 @PHASE.step("cluster_gate")

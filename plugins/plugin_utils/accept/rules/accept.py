@@ -11,7 +11,6 @@ from pathlib import PurePath
 from typing import Any
 
 from ....module_utils.core.findings import Finding, expected
-from ....module_utils.resources.new_vmids import VMIDS
 from ...inventory.inventory import Inventory
 from ...restore.rules.restore import read_all
 from ..model import Limits
@@ -64,7 +63,6 @@ _READERS: dict[str, Callable[[Any], None]] = {
     "pve_accept_seconds": _between(1, 120),
     "pve_accept_burn_in_minutes": _between(0, 7 * 24 * 60),
     "pve_accept_port": _between(1, 65535),
-    "pve_accept_spare_vmid": _between(VMIDS[0], VMIDS[-1]),
     "pve_accept_limits": _limits,
     "pve_accept_known": _known,
     "pve_accept_files": _files,

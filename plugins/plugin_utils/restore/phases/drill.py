@@ -9,14 +9,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....module_utils.core.findings import listed, missing
+from ....module_utils.restore.options import DrilledGuest, DrillOptions
 from ...inventory import handover
+from ...inventory.values import arguments
 from ...steps.context import Data, Host, cached
 from ...steps.model import Call, Note, Phase, Problem, Work
 from .restore import describe, host_of
 
 PHASE = Phase("drill", run_by="playbooks/drill.yml")
 _USAGE, _DONE = "__pve_drill_usage", "__pve_drill_done"
-_OPTIONS = ("backup_storage", "storages", "check_space", "spare_vmid", "timeout")
 
 
 @PHASE.step("node_info", reads=True)
@@ -81,10 +82,10 @@ def parallel(host: Host) -> int:
 def guests(host: Host) -> Work:
     checks = {one["vmid"]: text for word, text in host.values["pve_drill_checks"].items() for one in _named(host, word)}
     own = [one["vmid"] for one in _chosen(host) if one["node"] == host.node["hostname"]]
-    options = host.values.pick(**{name: f"pve_drill_{name}" for name in _OPTIONS})
     for number, vmid in enumerate(own, 1):
-        arguments = {"guests": [{"vmid": vmid, "check": checks.get(vmid)}], "fail": False, **options}
-        yield Call(arguments, item=vmid, returns={"progress": f"{number} of {len(own)}"})
+        guest = arguments(DrilledGuest, vmid=vmid, check=checks.get(vmid))
+        options = host.values.fill("pve_drill", DrillOptions, guests=[guest], fail=False)
+        yield Call(options, item=vmid, returns={"progress": f"{number} of {len(own)}"})
 
 
 def _results(host: Host) -> list[Data]:

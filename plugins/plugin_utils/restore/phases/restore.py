@@ -14,8 +14,10 @@ from typing import Any
 from ....module_utils.core import units
 from ....module_utils.core.findings import listed
 from ....module_utils.resources.cluster import KINDS
+from ....module_utils.restore.options import RestoredGuest, RestoreOptions
 from ...backups.phases import survivors
 from ...guests.restore_targets import as_restored
+from ...inventory.values import arguments
 from ...steps.context import READ, Data, Host, cached
 from ...steps.model import Call, Note, Phase, Problem, Work
 
@@ -24,7 +26,6 @@ _PLAN = "__pve_restore_plan"
 # In the volume ID of a backup
 _VMID = re.compile(r"/(?:vm/|ct/|vzdump-[a-z]+-)(\d+)[/-]")
 _NAMING = {"vmid", "name"}
-_OPTIONS = ("backup_storage", "storages", "check_space", "spare_vmid")
 
 
 def _whole(host: Host) -> bool:
@@ -133,8 +134,17 @@ def _guests(host: Host) -> Iterator[Data]:
         yield from (one for vmid, one in known.items() if vmid not in named | _left_out(host))
 
 
-def _options(host: Host) -> dict[str, Any]:
-    return host.values.pick(allow_replace="pve_restore_replace", **{name: f"pve_restore_{name}" for name in _OPTIONS})
+def _options(host: Host, guests: list[Any], *, everything: bool = False) -> Data:
+    options: Data = host.values.fill(
+        "pve_restore",
+        RestoreOptions,
+        guests=guests,
+        all=everything,
+        exclude=sorted(_left_out(host)) if everything else [],
+        allow_replace=host.values["pve_restore_replace"],
+        defer_start=True,
+    )
+    return options
 
 
 @PHASE.decision
@@ -170,9 +180,7 @@ def leftovers(_host: Host) -> Work:
 @PHASE.step("guest_restore", reads=True)
 def plan(host: Host) -> Work:
     """In check mode."""
-    everything = {"all": True, "exclude": sorted(_left_out(host))} if _whole(host) else {}
-    before = host.values.pick(before="pve_restore_before")
-    yield Call({"guests": list(_guests(host)), "defer_start": True, **everything, **before, **_options(host)})
+    yield Call(_options(host, list(_guests(host)), everything=_whole(host)))
 
 
 @cached
@@ -193,9 +201,9 @@ def page(host: Host) -> Work:
         )
 
 
-def _item(job: Data) -> Data:
+def _item(job: Data) -> Any:
     fixed = {key: job[key] for key in ("backup", "node", "start", "onboot", "unique") if key in job}
-    return {"vmid": job["source"], "new_vmid": job["vmid"], **fixed}
+    return arguments(RestoredGuest, vmid=job["source"], new_vmid=job["vmid"], **fixed)
 
 
 def host_of(host: Host, node: str) -> str | None:
@@ -212,11 +220,10 @@ def guests(host: Host) -> Work:
     first = next(iter(hosts.values()), None)
     own = [job for job in _jobs(host) if hosts.get(job["node"], first) == host.name and not host.run.check_mode]
     for number, job in enumerate(own, 1):
-        arguments = {"guests": [_item(job)], "defer_start": True, **_options(host)}
-        yield Call(arguments, item=job["vmid"], returns={"progress": f"{number} of {len(own)}"})
+        yield Call(_options(host, [_item(job)]), item=job["vmid"], returns={"progress": f"{number} of {len(own)}"})
 
 
 @PHASE.step("guest_restore")
 def start(host: Host) -> Work:
     if not host.run.check_mode and (items := [*map(_item, _jobs(host)), *host.result(_PLAN)["resumed"]]):
-        yield Call({"guests": items})
+        yield Call(arguments(RestoreOptions, guests=items))

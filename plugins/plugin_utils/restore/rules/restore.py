@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Ages, times, storages and commands in the variables for restores and drills."""
+"""Ages, guests and commands in the variables for restores and drills."""
 
 from __future__ import annotations
 
@@ -11,9 +11,7 @@ from typing import Any
 
 from ....module_utils.core import units
 from ....module_utils.core.findings import Finding, Invalid, expected
-from ....module_utils.core.identifiers import read_storage_mapping
-from ....module_utils.resources.new_vmids import VMIDS
-from ....module_utils.restore.choice import before
+from ....module_utils.restore.choice import read_limit
 from ....module_utils.restore.drill import read_check
 from ...inventory.inventory import Inventory
 
@@ -21,11 +19,6 @@ from ...inventory.inventory import Inventory
 def _positive(value: int) -> None:
     if value < 1:
         raise expected("a number above 0", value)
-
-
-def _vmid(value: int) -> None:
-    if value not in VMIDS:
-        raise expected(f"a VMID from {VMIDS[0]} to {VMIDS[-1]}", value)
 
 
 def _checks(checks: Mapping[Any, Any]) -> None:
@@ -43,7 +36,7 @@ def _guests(items: list[Mapping[str, Any]]) -> None:
         try:
             if not any(item.get(key) for key in ("vmid", "name", "backup")):
                 raise Invalid("vmid, name or backup is required")
-            before(item)
+            read_limit(item.get("before"))
         except Invalid as error:
             raise error.inside(f"[{item.get('name') or item.get('vmid') or number}]") from None
 
@@ -57,10 +50,7 @@ def _consents(words: list[str]) -> None:
 _READERS: dict[str, Callable[[Any], object]] = {
     **dict.fromkeys(("pve_verify_backup_max_age", "pve_verify_drill_max_age"), units.read_age),
     **dict.fromkeys(("pve_guest_remove_backup_max_age", "pve_upgrade_backup_max_age"), units.read_age),
-    **dict.fromkeys(("pve_restore_storages", "pve_drill_storages"), read_storage_mapping),
-    **dict.fromkeys(("pve_restore_spare_vmid", "pve_drill_spare_vmid"), _vmid),
-    **dict.fromkeys(("pve_restore_parallel", "pve_drill_parallel", "pve_drill_count", "pve_drill_timeout"), _positive),
-    "pve_restore_before": units.read_moment,
+    **dict.fromkeys(("pve_restore_parallel", "pve_drill_parallel", "pve_drill_count"), _positive),
     "pve_restore_guests": _guests,
     "pve_restore_replace": _consents,
     "pve_drill_checks": _checks,

@@ -10,7 +10,8 @@ import itertools
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.saved import Saved
-from ansible_collections.baremetal.proxmox.plugins.module_utils.restore import drill
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import variables
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restore import drill, restorer
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restore.isolation import isolated
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view.cluster import HOME_TAG
 from ansible_collections.baremetal.proxmox.plugins.modules import usage_info
@@ -135,6 +136,13 @@ def test_refusals(site, item, options, text):
     site.saved(120)
     assert text in site.drill(120, item, **options)["msg"]
     assert (site.writes, site.journal().drills) == ([], {})
+
+
+def test_lack_of_spare_vmids_names_the_variable_of_the_step(site, monkeypatch):
+    site.saved(110)
+    monkeypatch.setattr(restorer, "_SPARES", 1)
+    result = site.drill(110, spare_vmid=110, **{variables.KEY: {"spare_vmid": "pve_drill_spare_vmid"}})
+    assert "pve_drill_spare_vmid: none of the 1 VMIDs from 110 on is free" in result["msg"]
 
 
 def test_spare_vmid_has_no_guest_and_no_volume(site):

@@ -70,14 +70,7 @@ def test_no_hint_is_left_with_a_switch_of_a_module(texts):
 
 def test_the_tables_match_the_modules_and_the_roles(texts):
     assert [phrase for phrase in hints.PHRASES if phrase not in texts] == []
-    assert [name for name in hints.PLACES if not (PLUGINS / f"modules/{name}.py").exists()] == []
-    for table in (consents.VARIABLES, *hints.PLACES.values()):
-        assert set(table.values()) - SPECS.options.keys() == set()
-
-
-def test_an_option_at_the_beginning_becomes_its_variable():
-    answer = hints.with_variables("guest_drill", {}, {"msg": "2 problems:\n- spare_vmid: taken\n- got timeout: 5"})
-    assert answer["msg"] == "2 problems:\n- pve_drill_spare_vmid: taken\n- got timeout: 5"
+    assert set(consents.VARIABLES.values()) - SPECS.options.keys() == set()
 
 
 def test_changes_keep_their_words():

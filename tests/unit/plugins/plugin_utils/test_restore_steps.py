@@ -48,7 +48,7 @@ def test_whole_site():
 @pytest.mark.parametrize("typed", ["web", "110", 110, " web ", "[web]", ["110"], {"name": "web"}, [{"vmid": "110"}]])
 def test_one_guest(typed):
     found = planned(pve_restore_guests=typed)
-    assert ("all" in found, found["guests"]) == (False, [{"vmid": 110, "name": "web", "node": "pve2", "start": True}])
+    assert (found["all"], found["guests"]) == (False, [{"vmid": 110, "name": "web", "node": "pve2", "start": True}])
 
 
 def test_a_node_that_is_off_gets_no_guest():

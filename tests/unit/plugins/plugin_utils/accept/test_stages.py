@@ -184,7 +184,9 @@ def test_a_burn_in_runs_in_slices_and_one_bad_slice_counts():
 
 
 def test_the_way_of_the_canary():
-    made = [(one["action"], one["node"], one.get("storage")) for _host, one in calls(function.plan(rack()), "canary")]
+    made = [
+        (one["action"], one.get("node"), one.get("storage")) for _host, one in calls(function.plan(rack()), "canary")
+    ]
     assert made == [
         ("create", "pve1", "vms"),
         ("start", "pve1", None),
@@ -214,7 +216,7 @@ def test_a_lock_is_not_blamed_on_the_network():
 def test_a_node_in_maintenance_gets_no_canary():
     site = rack()
     site.cluster["drained"]["pve2"] = "pve2 is in maintenance"
-    assert "pve2" not in [one["node"] for _host, one in calls(function.plan(site), "canary")]
+    assert "pve2" not in [one.get("node") for _host, one in calls(function.plan(site), "canary")]
     assert list(findings(run(site, "function"))) == ["pve2/start"]
 
 
@@ -250,7 +252,9 @@ def test_a_bond_without_an_address_is_tested_with_frames():
     first = {one["item"]: one["arguments"] for one in plan.calls["link"]["pve1"]}
     assert first["lan0"]["echo"] == {"run": "prod", "bond": "bond0", "vlan": 20}
     assert [one["address"] for one in first["san0"]["peers"]] == ["203.0.113.2", "203.0.113.3"]
-    assert [one["ports"] for _host, one in calls(plan, "answer")] == [[{"nic": "bond0", "id": 0}]] * 3
+    assert [one["ports"] for _host, one in calls(plan, "answer")] == [
+        [{"nic": "bond0", "id": 0, "bonded": False, "segments": []}]
+    ] * 3
     assert "pve1/lan0/traffic" in findings(run(rack(confirm="prod", vlans=()), "failure"))
 
 

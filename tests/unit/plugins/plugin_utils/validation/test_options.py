@@ -27,6 +27,7 @@ SCALARS = [
     *(-1, 0, 1, 10, 3600, 10**9),
     *("", " ", "two words", "a\nb", "../x", "$(reboot)", "x", " x ", "8G", "ipmi", "Europe/Vienna", "192.0.2.1"),
     "6.17.13-2-pve",
+    "2026-11-21",
     "iqn.2026-01.org.example:pve1",
 ]
 VALUES = [
