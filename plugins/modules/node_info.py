@@ -491,7 +491,7 @@ node:
       type: dict
     readings:
       description:
-        - Further data for P(baremetal.proxmox.verify_findings#filter), such as guests that have lost a volume. With V(health).
+        - Further data for the health checks, such as guests that have lost a volume. With V(health).
         - The form of the entries may change with any release.
       type: list
       elements: dict
