@@ -149,7 +149,7 @@ class ActionModule(RecordsSteps):
             facts = answer.pop("ansible_facts", None)
             answer.pop("ansible_stats", None)
             return {**answer, "ansible_facts": host_facts.select(facts)} if module == host_facts.MODULE else answer
-        return hints.with_variables(step.module, call.arguments, answer, step.id)
+        return hints.with_variables(step.module, call.arguments, answer)
 
     def _with_defaults(self, module: str, arguments: dict[str, Any]) -> dict[str, Any]:
         """The keyword module_defaults, as Ansible's own action C(package) applies it."""

@@ -28,6 +28,13 @@ attributes:
   platform:
     platforms: debian
     support: full
+requirements:
+  - python3-proxmoxer
+  - python3-requests
+seealso:
+  - module: baremetal.proxmox.ceph_mon
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   network:
     description: Public network of Ceph, for monitors and clients. By default, that of the node's address.
@@ -36,23 +43,16 @@ options:
     description: Network for replication between OSDs. The default is O(network).
     type: str
   size:
-    description: Default number of copies in new pools, 3 unless set.
+    description: Number of copies in new pools that do not set C(size). The default is 3.
     type: int
   min_size:
-    description: Default number of copies that a new pool needs to accept writes, 2 unless set.
+    description: Number of copies that a new pool needs for I/O, unless it sets C(min_size). The default is 2.
     type: int
   disable_cephx:
     description:
       - Whether authentication is disabled, so that everybody in the network can read and write all data.
       - Cannot be changed later.
     type: bool
-requirements:
-  - python3-proxmoxer
-  - python3-requests
-seealso:
-  - module: baremetal.proxmox.ceph_mon
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 """

@@ -22,16 +22,31 @@ notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.ceph_daemon
+  - baremetal.proxmox.ceph
   - ansible.builtin.action_common_attributes
-options:
-  allow_last:
-    description: Whether an MDS may be removed that a file system needs.
-    type: bool
-    default: false
 seealso:
   - module: baremetal.proxmox.ceph_mon
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
+options:
+  name:
+    description: Name of the daemon. The default is the name of the machine.
+    type: str
+  state:
+    description: Whether the daemon exists on this machine.
+    type: str
+    choices: [present, absent]
+    default: present
+  timeout:
+    description: Time limit in seconds for all work on a monitor, manager or metadata server, including the wait for Ceph,
+      and for an object gateway to answer.
+    type: int
+    default: 300
+  allow_last:
+    description: Whether the daemon may be removed although it is the last manager, or a metadata server that a file system
+      needs.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""

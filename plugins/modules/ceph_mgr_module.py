@@ -30,6 +30,12 @@ attributes:
   platform:
     platforms: debian
     support: full
+requirements:
+  - python3-rados
+seealso:
+  - module: baremetal.proxmox.ceph_mgr
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   config:
     description: Manager modules. Required unless O(state=gathered).
@@ -60,12 +66,6 @@ options:
     description: Time limit in seconds for the wait for an active manager, before and after a change.
     type: int
     default: 120
-requirements:
-  - python3-rados
-seealso:
-  - module: baremetal.proxmox.ceph_mgr
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

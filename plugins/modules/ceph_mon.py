@@ -23,8 +23,27 @@ notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.ceph_daemon
+  - baremetal.proxmox.ceph
   - ansible.builtin.action_common_attributes
+seealso:
+  - module: baremetal.proxmox.ceph_init
+  - module: baremetal.proxmox.ceph_mgr
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  name:
+    description: Name of the daemon. The default is the name of the machine.
+    type: str
+  state:
+    description: Whether the daemon exists on this machine.
+    type: str
+    choices: [present, absent]
+    default: present
+  timeout:
+    description: Time limit in seconds for all work on a monitor, manager or metadata server, including the wait for Ceph,
+      and for an object gateway to answer.
+    type: int
+    default: 300
   address:
     description:
       - Address of the monitor. Needed only if the node has several addresses in the public network of Ceph.
@@ -40,11 +59,6 @@ options:
     elements: str
     default: []
     version_added: 0.6.0
-seealso:
-  - module: baremetal.proxmox.ceph_init
-  - module: baremetal.proxmox.ceph_mgr
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

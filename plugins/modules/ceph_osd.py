@@ -35,17 +35,38 @@ attributes:
   platform:
     platforms: debian
     support: full
+requirements:
+  - python3-rados (installed together with Ceph)
+  - python3-proxmoxer
+  - python3-requests
+notes:
+  - Proxmox locks the disks of a node and creates its OSDs one after the other. Nodes work in parallel.
+  - An OSD that is out stays out, with a warning. Somebody may be draining it.
+  - M(baremetal.proxmox.planned_changes) can compare this module together with others.
+  - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
+seealso:
+  - module: baremetal.proxmox.node_facts
+    description: Lists the contents of each disk.
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
-  config:
+  on_mismatch:
     description:
-      - Disks, each with its OSDs.
+      - What to do if an existing OSD or ZFS pool lacks a setting of its item that only its creation can apply.
+        For an OSD, these are encryption and the DB and WAL devices, and for a pool, the RAID level and C(ashift).
+      - V(fail) fails after all other changes, unless the module takes back the disks of a reinstalled node.
+    type: str
+    choices: [fail, warn]
+    default: fail
+    version_added: 0.8.0
+  config:
+    description: Disks, each with its OSDs.
     type: list
     elements: dict
     default: []
     suboptions:
       device:
-        description:
-          - Whole disk, by a persistent name such as C(/dev/disk/by-id/…) or C(/dev/disk/by-path/…).
+        description: Whole disk, by a persistent name such as C(/dev/disk/by-id/…) or C(/dev/disk/by-path/…).
         type: path
         required: true
       db_device:
@@ -86,9 +107,8 @@ options:
           - A C(host) other than this node moves only the OSD, permanently. It can only be combined with C(root).
         type: dict
       wipe:
-        description:
-          - Consent to wipe this disk, effective only together with O(allow_wipe). Without effect on an OSD of this
-            cluster.
+        description: Consent to wipe this disk, effective only together with O(allow_wipe). Without effect on an
+          OSD of this cluster.
         type: bool
         default: false
       wipe_fsids:
@@ -122,9 +142,8 @@ options:
     type: bool
     default: false
   osds:
-    description:
-      - With O(state=absent), numbers of dead OSDs of this node whose data disks are gone. Their DBs and WALs are
-        removed from other disks. Name other OSDs by their disk.
+    description: With O(state=absent), numbers of dead OSDs of this node whose data disks are gone. Their DBs and
+      WALs are removed from other disks. Name other OSDs by their disk.
     type: list
     elements: int
     default: []
@@ -136,8 +155,7 @@ options:
     type: bool
     default: false
   force:
-    description:
-      - Numbers of OSDs to remove even if Ceph does not call it safe. Data may be lost.
+    description: Numbers of OSDs to remove even if Ceph does not call it safe. Data may be lost.
     type: list
     elements: int
     default: []
@@ -160,35 +178,11 @@ options:
       - Refuses an OSD that ran on another host. No disk is wiped, despite O(allow_wipe).
     type: str
     version_added: 0.6.0
-  on_mismatch:
-    description:
-      - What to do if an existing OSD lacks the encryption, DB or WAL device of its entry, which only its creation
-        can apply.
-      - V(fail) fails after all other changes, unless O(take_back_from) is set.
-    type: str
-    choices: [fail, warn]
-    default: fail
-    version_added: 0.8.0
   drain_timeout:
-    description:
-      - Time limit in seconds until Ceph calls each of the removed OSDs safe to destroy, and all placement groups
-        are clean.
+    description: Time limit in seconds until Ceph calls each of the removed OSDs safe to destroy, and all placement
+      groups are clean.
     type: int
     default: 3600
-requirements:
-  - python3-rados (installed together with Ceph)
-  - python3-proxmoxer
-  - python3-requests
-notes:
-  - Proxmox locks the disks of a node and creates its OSDs one after the other. Nodes work in parallel.
-  - An OSD that is out stays out, with a warning. Somebody may be draining it.
-  - M(baremetal.proxmox.planned_changes) can compare this module together with others.
-  - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
-seealso:
-  - module: baremetal.proxmox.node_facts
-    description: Lists the contents of each disk.
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -28,6 +28,10 @@ notes:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+seealso:
+  - module: baremetal.proxmox.ceph_mon
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   without:
     description: Names of the nodes that never return. Their monitors have the same names, unless you chose others.
@@ -38,10 +42,6 @@ options:
     description: Time limit in seconds for the monitors to get quorum.
     type: int
     default: 120
-seealso:
-  - module: baremetal.proxmox.ceph_mon
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -22,15 +22,27 @@ notes:
   - To change further settings, use M(baremetal.proxmox.ceph_config) with C(who=client.rgw).
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
+extends_documentation_fragment:
+  - baremetal.proxmox.node
+seealso:
+  - module: baremetal.proxmox.ceph_rgw_user
+  - module: baremetal.proxmox.ceph_rgw_bucket
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   name:
-    description: Name of the gateway. The default is the name of the machine.
+    description: Name of the daemon. The default is the name of the machine.
     type: str
   state:
-    description: Whether the gateway exists on this machine.
+    description: Whether the daemon exists on this machine.
     type: str
     choices: [present, absent]
     default: present
+  timeout:
+    description: Time limit in seconds for all work on a monitor, manager or metadata server, including the wait for Ceph,
+      and for an object gateway to answer.
+    type: int
+    default: 300
   ceph_key:
     description:
       - Key of the Ceph user C(client.rgw.NAME), as C(ceph auth get-or-create-key) prints it.
@@ -40,37 +52,26 @@ options:
     description: Addresses of the monitors, as C(mon_host) in C(ceph.conf). Only required outside of the cluster.
     type: str
   port:
-    description: TCP port for HTTPS.
+    description: TCP port of the object gateway for HTTPS.
     type: int
     default: 7480
   memory:
-    description: Maximum memory. The number of simultaneous transfers depends on it.
+    description: Maximum memory of the object gateway. The number of simultaneous transfers depends on it.
     type: str
     default: 2G
   certificate:
-    description:
-      - Certificate in PEM format, followed by its chain.
-      - The default is the certificate of the Proxmox VE node.
+    description: Certificate of the object gateway in PEM format, followed by its chain. The default is that of its Proxmox
+      VE node.
     type: str
   key:
-    description: Private key of the certificate in PEM format, without a passphrase.
+    description: Private key of O(certificate) in PEM format, without a passphrase.
     type: str
   address:
     description:
-      - IPv4 address that this gateway shares with others. Its last octet is the VRRP router ID.
-      - The machine needs its own address in the same network.
+      - IPv4 address that the object gateways share. One holds it, and another takes over if that one fails. Its last octet
+        is the VRRP router ID.
+      - Each machine needs its own address in the same network.
     type: str
-  timeout:
-    description: Seconds to wait for the gateway.
-    type: int
-    default: 300
-extends_documentation_fragment:
-  - baremetal.proxmox.node
-seealso:
-  - module: baremetal.proxmox.ceph_rgw_user
-  - module: baremetal.proxmox.ceph_rgw_bucket
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -29,18 +29,18 @@ attributes:
   platform:
     platforms: debian
     support: full
-options:
-  storages:
-    description: IDs of RBD and CephFS storages without C(monhost), whose Ceph user is C(admin).
-    type: list
-    elements: str
-    required: true
 requirements:
   - python3-rados
 seealso:
   - module: baremetal.proxmox.storage
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
+options:
+  storages:
+    description: IDs of RBD and CephFS storages without C(monhost), whose Ceph user is C(admin).
+    type: list
+    elements: str
+    required: true
 """
 
 EXAMPLES = r"""

@@ -22,6 +22,8 @@ notes:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   release:
     description: Ceph release to upgrade to.
@@ -38,8 +40,8 @@ options:
       - V(finish) sets C(require-osd-release), and restores C(noout), C(max_mds) and C(allow_standby_replay). Run it on
         one node.
     type: str
-    default: check
     choices: [check, download, begin, packages, mon, mgr, osd, mds, rgw, finish]
+    default: check
   hosts:
     description:
       - Inventory names of the hosts that take part, by their short host names.
@@ -57,8 +59,6 @@ options:
     description: Time limit in seconds for each wait. Check mode does not wait.
     type: int
     default: 600
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -22,6 +22,8 @@ notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   config:
     description: List of datasets.
@@ -45,7 +47,8 @@ options:
         choices: [present, absent]
         default: present
   allow_remove:
-    description: Names of the absent datasets that may be destroyed.
+    description: Absent datasets of O(config) that may be destroyed with their data and snapshots. One that is in use, such
+      as by a datastore, is refused.
     type: list
     elements: str
     default: []
@@ -96,8 +99,6 @@ options:
         description: Whether the container is created on this host if it does not exist.
         type: bool
         default: false
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -24,6 +24,8 @@ notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   config:
     description: List of targets.
@@ -61,8 +63,6 @@ options:
     type: list
     elements: str
     default: []
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

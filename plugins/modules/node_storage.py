@@ -29,7 +29,18 @@ notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  on_mismatch:
+    description:
+      - What to do if an existing OSD or ZFS pool lacks a setting of its item that only its creation can apply. For an OSD,
+        these are encryption and the DB and WAL devices, and for a pool, the RAID level and C(ashift).
+      - V(fail) fails after all other changes, unless the module takes back the disks of a reinstalled node.
+    type: str
+    choices: [fail, warn]
+    default: fail
+    version_added: 0.8.0
   config:
     description: List of pools, volume groups and file systems.
     type: list
@@ -50,8 +61,8 @@ options:
       type:
         description: What to create.
         type: str
-        choices: [zfs, lvmthin, lvm, ext4, xfs, btrfs]
         required: true
+        choices: [zfs, lvmthin, lvm, ext4, xfs, btrfs]
       raidlevel:
         description: RAID level of a ZFS pool or Btrfs, which only has the first three. Defaults to V(single).
         type: str
@@ -129,22 +140,12 @@ options:
       - Also imports the pools that are not in O(config), if a storage of this node uses them, and they pass the same checks.
     type: str
     version_added: 0.6.0
-  on_mismatch:
-    description:
-      - What to do if an existing ZFS pool lacks the RAID level or C(ashift) of its item, which only its creation can apply.
-      - V(fail) fails after all other changes, unless O(take_back_from) is set.
-    type: str
-    choices: [fail, warn]
-    default: fail
-    version_added: 0.8.0
   take_back_pools:
     description: Further ZFS pools to import with O(take_back_from), if they pass the same checks.
     type: list
     elements: str
     default: []
     version_added: 0.6.0
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -35,7 +35,18 @@ attributes:
   platform:
     platforms: debian
     support: full
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  on_mismatch:
+    description:
+      - What to do if an existing OSD or ZFS pool lacks a setting of its item that only its creation can apply. For an OSD,
+        these are encryption and the DB and WAL devices, and for a pool, the RAID level and C(ashift).
+      - V(fail) fails after all other changes, unless the module takes back the disks of a reinstalled node.
+    type: str
+    choices: [fail, warn]
+    default: fail
+    version_added: 0.8.0
   config:
     description: List of file systems.
     type: list
@@ -71,16 +82,6 @@ options:
         description: Whether to also replace disks of a ZFS pool that have not failed.
         type: bool
         default: false
-  on_mismatch:
-    description:
-      - What to do if an existing ZFS pool lacks the RAID level of its item, which only its creation can apply.
-      - V(fail) fails after all other changes.
-    type: str
-    choices: [fail, warn]
-    default: fail
-    version_added: 0.8.0
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 """

@@ -27,6 +27,10 @@ attributes:
   platform:
     platforms: debian
     support: full
+seealso:
+  - module: baremetal.proxmox.storage
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   storage:
     description: Identifier of the storage.
@@ -36,10 +40,6 @@ options:
     description: Contents of the file, with sections such as C([global]).
     type: str
     required: true
-seealso:
-  - module: baremetal.proxmox.storage
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

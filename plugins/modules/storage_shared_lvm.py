@@ -25,6 +25,8 @@ notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   config:
     description: List of shared storages.
@@ -43,8 +45,6 @@ options:
       vgname:
         description: Name of the volume group. Defaults to O(config[].name).
         type: str
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -29,8 +29,10 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd.disks i
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ProxmoxError  # noqa: E402
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources, storage  # noqa: E402
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine  # noqa: E402
-from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import shared_lvm  # noqa: E402
-from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.converge import converge_storages  # noqa: E402
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules.node_storage import NodeStorage  # noqa: E402
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules.storage_shared_lvm import (  # noqa: E402
+    StorageSharedLvm,
+)
 from pvestandin import dispatch, registry  # noqa: E402
 
 
@@ -74,11 +76,11 @@ def main() -> None:
     if given.get("gather"):
         print(json.dumps(gathered()))
         return
-    converge = shared_lvm.converge if given.get("shared") else converge_storages
+    operation = StorageSharedLvm if given.get("shared") else NodeStorage
     module = SimpleNamespace(params=given, check_mode=given["check"], warn=warnings.append)
     with contextlib.redirect_stdout(io.StringIO()):
         try:
-            result = converge(module, lambda: Client(Here(), local=True))
+            result = operation(lambda reads: Client(Here(), local=True)).converge(module)
         except ProxmoxError as error:
             result = {"failed": True, "msg": str(error)}
         machine = Machine()

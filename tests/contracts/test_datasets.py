@@ -7,7 +7,8 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.datasets import converge, steps, tree
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.datasets import steps, tree
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules.node_datasets import NodeDatasets
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.disks.fake_zfs import Zfs
 
 from .programs import Node
@@ -30,8 +31,8 @@ def machine(side, request, tmp_path):
 def changes(machine, name, properties=None, state="present"):
     """The module reads again after a change, and fails if anything still differs."""
     config = [{"name": f"{POOL}/{name}", "properties": properties, "state": state}]
-    params = dict.fromkeys(converge.ARGUMENTS, ()) | {"config": config, "allow_remove": [config[0]["name"]]}
-    result = converge.converge(SimpleNamespace(params=params, check_mode=False, warn=pytest.fail), machine)
+    params = {"config": config, "allow_remove": [config[0]["name"]]}
+    result = NodeDatasets(machine).converge(SimpleNamespace(params=params, check_mode=False, warn=pytest.fail))
     return [one["action"] for one in result["changes"]]
 
 

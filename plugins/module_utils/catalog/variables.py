@@ -9,6 +9,7 @@
 from __future__ import annotations
 
 from ..accept.options import CanaryOptions
+from ..ceph.options import GatewayOptions, InitOptions
 from ..host.options import HostOptions
 from ..network.options import NetworkOptions
 from ..recover.options import RecoverOptions
@@ -16,6 +17,8 @@ from ..restore.options import DrillOptions, RestoreOptions
 
 CHECKED = (
     CanaryOptions,
+    GatewayOptions,
+    InitOptions,
     HostOptions,
     NetworkOptions,
     RecoverOptions,

@@ -2,28 +2,26 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the modules for monitors, managers and metadata servers have in common: options, check mode and result."""
+"""What the modules for monitors, managers and metadata servers have in common: check mode and result."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from typing import Any
+from collections.abc import Callable
+from typing import Any, TypeVar
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..api.client import Client, local_session
 from ..core.effects import Change, Declared
-from ..core.errors import InputError, NotInstalled
+from ..core.errors import NotInstalled
 from ..core.wait import Deadline
+from ..definitions.option import read_options
 from ..machine.machine import Machine, require_root
 from . import conf, connection
-from .node import FIRST_MONITOR, IDENT, NO_MONITOR, CephNode, Daemon
+from .node import FIRST_MONITOR, NO_MONITOR, CephNode, Daemon
+from .options import DaemonOptions
 
-SPEC: dict[str, dict[str, Any]] = {
-    "name": {"type": "str"},
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-    "timeout": {"type": "int", "default": 300},
-}
+Options = TypeVar("Options", bound=DaemonOptions)
 # Shorter than a wait: a command without an answer is repeated
 ASK_SECONDS = 15.0
 _VERBS = {"key": "create the key of", "conf": "update ceph.conf for"}
@@ -35,24 +33,22 @@ def node(module: AnsibleModule) -> CephNode:
         Machine(),
         Client(local_session(), local=True),
         lambda: connection.Ceph.from_module(module, ASK_SECONDS),
-        Deadline(module.params["timeout"]),
+        Deadline(read_options(DaemonOptions, module.params).timeout),
         module.warn,
     )
 
 
 def converge(
     module: AnsibleModule,
+    options: Options,
     title: str,
-    daemon: Callable[[CephNode, str, Mapping[str, Any]], Daemon],
+    daemon: Callable[[CephNode, str, Options], Daemon],
     connect: Callable[[AnsibleModule], CephNode],
 ) -> dict[str, Any]:
-    """The state of C(daemon(node, ident, params)) is in the result under C(title)."""
+    """The state of C(daemon(node, ident, options)) is in the result under C(title)."""
     require_root()
     here = connect(module)
-    ident, present = module.params["name"], module.params["state"] == "present"
-    ident = here.name if ident is None else ident
-    if not IDENT.fullmatch(ident):
-        raise InputError(f"name: expected letters, digits and inner hyphens, found '{ident}'.")
+    ident, present = options.name or here.name, options.state == "present"
     if missing := _missing(here, title):
         problem, hint = missing
         if not present:
@@ -62,7 +58,7 @@ def converge(
         module.warn(f"{here.name}: {problem} The plan for the {title} {ident} assumes a new cluster.")
         return _result(title, None, {"name": ident}, ["create"])
     try:
-        one = daemon(here, ident, module.params)
+        one = daemon(here, ident, options)
         work = one.present if present else one.absent
         before, after, steps = work(check=module.check_mode)
     finally:

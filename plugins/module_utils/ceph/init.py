@@ -11,33 +11,24 @@ and the link /etc/ceph/ceph.conf on the node where it runs.
 
 from __future__ import annotations
 
-import contextlib
-import ipaddress
 import os
 import stat
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ..api.client import Client, local_session
-from ..core.effects import Change, Declared
-from ..core.errors import InputError, NotInstalled, ProxmoxError
-from ..machine.machine import Machine, require_root
-from . import conf, connection
-
-if TYPE_CHECKING:
-    from ..definitions.running_module import RunningModule
+from ..core import variables
+from ..core.errors import ProxmoxError
+from ..definitions.option import as_arguments
+from ..machine.machine import Machine
+from . import conf
+from .options import POOL_SIZES, InitOptions
 
 ADMIN_KEYRING = "/etc/pve/priv/ceph.client.admin.keyring"
 FOLDER = "/etc/pve/ceph"
-DEFAULTS = {"size": 3, "min_size": 2}
-ARGUMENTS: dict[str, Any] = {
-    "network": {"type": "str"},
-    "cluster_network": {"type": "str"},
-    "size": {"type": "int"},
-    "min_size": {"type": "int"},
-    "disable_cephx": {"type": "bool"},
-}
+# What ceph.conf calls each option
+_NETWORK_KEYS = {"network": "public_network", "cluster_network": "cluster_network"}
 
 
 @dataclass(frozen=True)
@@ -68,8 +59,8 @@ class Configuration:
             "fsid": self.common["fsid"],
             "network": ", ".join(conf.networks(self.common.get("public_network"))) or None,
             "cluster_network": ", ".join(conf.networks(self.common.get("cluster_network"))) or None,
-            "size": int(self.common.get("osd_pool_default_size", DEFAULTS["size"])),
-            "min_size": int(self.common.get("osd_pool_default_min_size", DEFAULTS["min_size"])),
+            "size": int(self.common.get("osd_pool_default_size", POOL_SIZES["size"])),
+            "min_size": int(self.common.get("osd_pool_default_min_size", POOL_SIZES["min_size"])),
             "cephx": self.common.get("auth_client_required", "cephx") != "none",
             "linked": self.link == conf.PATH,
         }
@@ -92,63 +83,69 @@ def read(machine: Machine) -> Configuration:
     )
 
 
-def check(params: Mapping[str, Any], now: Configuration) -> None:
+def check(options: InitOptions, now: Configuration) -> None:
     """Raises for what cannot be changed."""
     if now.link not in (None, conf.PATH):
         raise ProxmoxError(
             f"{conf.LINK}: expected no file or a link to {conf.PATH}, found {now.link}.",
             hint="It belongs to a Ceph cluster that Proxmox does not manage. Move it away if it is no longer needed.",
         )
-    if params["cluster_network"] and not params["network"]:
-        raise InputError("cluster_network: only valid with network.")
     if not now.initialized:
         return
     view = now.view() or {}
-    wanted_cephx = not params["disable_cephx"]
-    if params["disable_cephx"] is not None and view["cephx"] != wanted_cephx:
-        raise _fixed("disable_cephx", params["disable_cephx"], not view["cephx"])
+    wanted_cephx = not options.disable_cephx
+    if options.disable_cephx is not None and view["cephx"] != wanted_cephx:
+        raise _fixed("disable_cephx", options.disable_cephx, not view["cephx"])
     if now.has_monitors:
-        for option, key in (("network", "public_network"), ("cluster_network", "cluster_network")):
-            if params[option] and not _same(params[option], now.common.get(key)):
-                raise _fixed(option, params[option], now.common.get(key) or "none")
+        for option, network in _other_networks(options, now).items():
+            raise _fixed(option, network, now.common.get(_NETWORK_KEYS[option]) or "none")
 
 
-def other_sizes(params: Mapping[str, Any], now: Configuration) -> dict[str, int]:
+def other_sizes(options: InitOptions, now: Configuration) -> dict[str, int]:
     """Return the defaults for new pools that an existing configuration lacks. Proxmox only writes them into a new one."""
     view = now.view()
-    return {name: params[name] for name in DEFAULTS if view and params[name] not in (None, view[name])}
+    return {name: size for name, size in _given_sizes(options).items() if view and size != view[name]}
 
 
-def _write_sizes(machine: Machine, sizes: Mapping[str, int]) -> None:
+def write_sizes(machine: Machine, sizes: Mapping[str, int]) -> None:
     lines = {f"osd_pool_default_{name}": str(size) for name, size in sizes.items()}
     conf.edit(machine.root, lambda sections: sections["global"].update(lines))
 
 
 def _fixed(option: str, wanted: Any, found: Any) -> ProxmoxError:
     return ProxmoxError(
-        f"{option}: expected {wanted}, found {found} in {conf.PATH}, which a running cluster uses.",
+        f"{variables.name(option)}: expected {wanted}, found {found} in {conf.PATH}, which a running cluster uses.",
         hint="Nothing was changed. Ceph's manual describes how to change a running cluster step by step.",
     )
 
 
-def _same(wanted: str, found: str | None) -> bool:
-    return set(conf.networks(wanted)) == set(conf.networks(found))
+def _given_sizes(options: InitOptions) -> dict[str, int]:
+    return {name: size for name, size in as_arguments(options).items() if name in POOL_SIZES}
 
 
-def missing(params: Mapping[str, Any], now: Configuration) -> list[str]:
+def _given_networks(options: InitOptions) -> dict[str, str]:
+    return {name: network for name, network in as_arguments(options).items() if name in _NETWORK_KEYS and network}
+
+
+def _other_networks(options: InitOptions, now: Configuration) -> dict[str, str]:
+    return {
+        name: network
+        for name, network in _given_networks(options).items()
+        if set(conf.networks(network)) != set(conf.networks(now.common.get(_NETWORK_KEYS[name])))
+    }
+
+
+def missing(options: InitOptions, now: Configuration) -> list[str]:
     """Names of the files and options that are still to be written."""
-    found = [] if now.initialized else [conf.PATH]
-    if now.initialized:
-        pairs = (("network", "public_network"), ("cluster_network", "cluster_network"))
-        found += [name for name, key in pairs if params[name] and not _same(params[name], now.common.get(key))]
-    cephx = now.common.get("auth_client_required", "none" if params["disable_cephx"] else "cephx") != "none"
+    found = list(_other_networks(options, now)) if now.initialized else [conf.PATH]
+    cephx = now.common.get("auth_client_required", "none" if options.disable_cephx else "cephx") != "none"
     found += [ADMIN_KEYRING] if cephx and now.admin is not True else []
     found += [] if now.folder else [FOLDER]
     found += [] if now.link else [conf.LINK]
     return found
 
 
-def initialize(params: Mapping[str, Any], now: Configuration, machine: Machine, client: Client) -> Configuration:
+def initialize(options: InitOptions, now: Configuration, machine: Machine, client: Client) -> Configuration:
     """Calls init, again after an interruption. Raises if something is still missing afterwards."""
     if now.admin is None:
         if now.has_monitors:
@@ -158,78 +155,30 @@ def initialize(params: Mapping[str, Any], now: Configuration, machine: Machine, 
                 " client.admin'.",
             )
         machine.path(ADMIN_KEYRING).unlink(missing_ok=True)
-    form = {
-        "cluster-network": params["cluster_network"],
-        **{name: params[name] for name in ("network", "size", "min_size")},
-    }
+    form = {"cluster-network": options.cluster_network, "network": options.network, **_given_sizes(options)}
     if now.has_monitors:
         # the networks are right, and init without options does not touch them
         form = {}
-    if params["disable_cephx"] or (now.initialized and now.common.get("auth_client_required") == "none"):
+    if options.disable_cephx or (now.initialized and now.common.get("auth_client_required") == "none"):
         form["disable_cephx"] = True
     client.post(f"/nodes/{machine.hostname}/ceph/init", **form)
     after = read(machine)
-    if rest := missing(params, after):
+    if rest := missing(options, after):
         raise ProxmoxError(f"Ceph is not completely initialized: {', '.join(rest)} missing or different after init.")
     return after
 
 
-def predicted(params: Mapping[str, Any], now: Configuration) -> dict[str, Any]:
+def predicted(options: InitOptions, now: Configuration) -> dict[str, Any]:
     """The view after init."""
-    old = now.view() or {"fsid": None, **DEFAULTS, "cephx": True, "network": None, "cluster_network": None}
-    given = {name: params[name] for name in ("network", "cluster_network") if params[name]}
+    old = now.view() or {"fsid": None, **POOL_SIZES, "cephx": True, "network": None, "cluster_network": None}
+    given = _given_networks(options)
     if "network" in given:
         given.setdefault("cluster_network", given["network"])
-    sizes = {} if now.initialized else {name: params[name] for name in DEFAULTS if params[name] is not None}
-    cephx = old["cephx"] if now.initialized else not params["disable_cephx"]
+    sizes = {} if now.initialized else _given_sizes(options)
+    cephx = old["cephx"] if now.initialized else not options.disable_cephx
     new = {name: ", ".join(conf.networks(value)) for name, value in given.items()} if not now.has_monitors else {}
     return {**old, **sizes, **new, "cephx": cephx, "linked": True}
 
 
 def local() -> Client:
     return Client(local_session(), local=True)
-
-
-def converge(module: RunningModule, connect: Callable[[], Client] = local) -> dict[str, Any]:
-    """The module C(ceph_init)."""
-    require_root()
-    params, machine = module.params, Machine()
-    _check_options(params)
-    if not connection.installed(machine.root):
-        if not module.check_mode:
-            raise NotInstalled(f"{machine.hostname}: Ceph is not installed.", hint="Install it with the role pve_ceph.")
-        module.warn(f"{machine.hostname}: Ceph is not installed. The plan assumes a new cluster.")
-    before = read(machine)
-    check(params, before)
-    lacking = missing(params, before)
-    after = before.view()
-    if lacking and module.check_mode:
-        after = predicted(params, before)
-    elif lacking:
-        with contextlib.closing(connect()) as client:
-            after = initialize(params, before, machine, client).view()
-    if sizes := other_sizes(params, before):
-        if not module.check_mode:
-            _write_sizes(machine, sizes)
-        after = {**(after or {}), **sizes}
-        lacking += sizes
-    result = {
-        "changed": bool(lacking),
-        "ceph": after,
-        "missing": lacking,
-        "diff": {"before": {"ceph": before.view()}, "after": {"ceph": after}},
-    }
-    if lacking and before.initialized:
-        return Declared(result, Change("update", "the configuration of Ceph", options=tuple(lacking)))
-    return Declared(result, Change("initialize", "Ceph")) if lacking else result
-
-
-def _check_options(params: Mapping[str, Any]) -> None:
-    for name in ("network", "cluster_network"):
-        try:
-            ipaddress.ip_network(params[name] or "::/0", strict=False)
-        except ValueError as error:
-            raise InputError(f"{name}: expected a network such as 10.98.0.0/24, found '{params[name]}'.") from error
-    for name in ("size", "min_size"):
-        if params[name] is not None and not 1 <= params[name] <= 7:
-            raise InputError(f"{name}: expected 1 to 7, found {params[name]}.")

@@ -16,11 +16,13 @@ import dataclasses
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ..core import variables
 from ..core.errors import InputError, ProxmoxError
 from . import conf
 from .daemon_states import RUNNING, managers, metadata_servers
 from .health import CephWait
 from .node import CephNode, Daemon, absent_is_none, maintenance_note
+from .options import ServiceOptions
 
 
 @dataclasses.dataclass(frozen=True)
@@ -60,9 +62,9 @@ class KeyDaemon(Daemon):
     caps: tuple[str, ...]
     dump: str
 
-    def __init__(self, node: CephNode, ident: str, params: Mapping[str, Any]) -> None:
-        super().__init__(node, ident, params)
-        self.allow_last = params["allow_last"]
+    def __init__(self, node: CephNode, ident: str, options: ServiceOptions) -> None:
+        super().__init__(node, ident)
+        self.allow_last = options.allow_last
 
     @staticmethod
     @abc.abstractmethod
@@ -161,7 +163,9 @@ class KeyDaemon(Daemon):
             seen = (", ".join(sorted(others)) or "none") + maintenance_note(away)
             raise ProxmoxError(
                 f"{self.where}: still needed by Ceph: expected at least {now.needed} other, found {up} ({seen}).",
-                hint="Create another one first, or set allow_last.",
+                hint="Create another one first."
+                if variables.are_known()
+                else "Create another one first, or set allow_last.",
             )
         return ["destroy"] if now.directory else ["forget"]
 

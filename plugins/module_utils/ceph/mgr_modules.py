@@ -8,30 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
 
-from ..core import wording
-from ..core.effects import Declared
+from ..core import variables
 from ..core.errors import InputError
-from ..lease.lock import held
-from ..machine.machine import Machine
 from .connection import Ceph
 from .health import CephWait
-
-if TYPE_CHECKING:
-    from ..definitions.running_module import RunningModule
-
-ITEM = {
-    "name": {"type": "str", "required": True},
-    "enabled": {"type": "bool", "default": True},
-    "force": {"type": "bool", "default": False},
-}
-ARGUMENTS: dict[str, Any] = {
-    "config": {"type": "list", "elements": "dict", "options": ITEM},
-    "state": {"type": "str", "choices": ["merged", "overridden", "gathered"], "default": "merged"},
-    "timeout": {"type": "int", "default": 120},
-}
-REQUIRED_IF = [("state", "merged", ["config"]), ("state", "overridden", ["config"])]
+from .options import ManagerModule
 
 
 @dataclass(frozen=True)
@@ -59,24 +41,27 @@ def read(ceph: Ceph | None) -> ManagerModules:
     return ManagerModules(sorted(set(found["enabled_modules"]) - always_on), always_on, disabled)
 
 
-def plan(now: ManagerModules, config: Sequence[Mapping[str, Any]], *, only: bool) -> ModuleChanges:
+def plan(now: ManagerModules, config: Sequence[ManagerModule], *, only: bool) -> ModuleChanges:
     """C(only): disable all modules that are not in C(config). Raises InputError with all problems."""
-    names = [item["name"] for item in config]
+    names = [item.name for item in config]
     problems = [f"{name}: listed twice" for name in sorted({name for name in names if names.count(name) > 1})]
-    wanted = {item["name"]: item for item in config}
+    wanted = {item.name: item for item in config}
     for name, item in wanted.items():
-        if name in now.always_on and not item["enabled"]:
+        if name in now.always_on and not item.enabled:
             problems.append(f"{name}: always on, cannot be disabled")
-        elif now.disabled and item["enabled"] and name not in {*now.enabled, *now.always_on, *now.disabled}:
+        elif now.disabled and item.enabled and name not in {*now.enabled, *now.always_on, *now.disabled}:
             problems.append(f"{name}: no such module")
-        elif item["enabled"] and now.disabled.get(name) and not item["force"]:
+        elif item.enabled and now.disabled.get(name) and not item.force:
             problems.append(f"{name}: cannot run: {now.disabled[name]}")
     if problems:
-        raise InputError(f"config: {'; '.join(problems)}.", hint="Is a package missing, such as ceph-mgr-dashboard?")
+        raise InputError(
+            f"{variables.name('config')}: {'; '.join(problems)}.",
+            hint="Is a package missing, such as ceph-mgr-dashboard?",
+        )
     running = {*now.enabled, *now.always_on}
-    enable = [name for name, item in wanted.items() if item["enabled"] and name not in running]
-    disable = [name for name in now.enabled if not wanted.get(name, {"enabled": not only})["enabled"]]
-    return ModuleChanges(enable, disable, frozenset(name for name in enable if wanted[name]["force"]))
+    enable = [name for name, item in wanted.items() if item.enabled and name not in running]
+    disable = [name for name in now.enabled if (not wanted[name].enabled if name in wanted else only)]
+    return ModuleChanges(enable, disable, frozenset(name for name in enable if wanted[name].force))
 
 
 def apply(ceph: Ceph, changes: ModuleChanges, timeout: float) -> ManagerModules:
@@ -88,33 +73,3 @@ def apply(ceph: Ceph, changes: ModuleChanges, timeout: float) -> ManagerModules:
         ceph.command("mgr module enable", module=name, **force)
     CephWait(ceph, timeout).manager()
     return read(ceph)
-
-
-def converge(module: RunningModule, ceph: Ceph | None) -> dict[str, Any]:
-    """The module C(ceph_mgr_module)."""
-    params, config = module.params, module.params["config"] or []
-    if ceph is None:
-        module.warn("There is no Ceph cluster yet. The plan assumes a new one.")
-    elif not module.check_mode:
-        # only a manager knows its modules
-        CephWait(ceph, params["timeout"]).manager()
-    before = read(ceph)
-    if params["state"] == "gathered":
-        found = [{"name": name, "enabled": True} for name in before.enabled]
-        return {"changed": False, "modules": before.enabled, "config": found}
-    changes = plan(before, config, only=params["state"] == "overridden")
-    after = sorted({*before.enabled, *changes.enable} - {*changes.disable})
-    changed = bool(changes.enable or changes.disable)
-    if ceph is not None and not module.check_mode and changed:
-        with held(Machine(), "restart of the active Ceph manager"):
-            after = apply(ceph, changes, params["timeout"]).enabled
-    result = {
-        "changed": changed,
-        "modules": after,
-        "diff": {"before": {"modules": before.enabled}, "after": {"modules": after}},
-    }
-    lists = {"disable": changes.disable, "enable": changes.enable}
-    lines = [
-        wording.whole(result, "manager modules", action=verb, options=names) for verb, names in lists.items() if names
-    ]
-    return Declared(result, *lines)

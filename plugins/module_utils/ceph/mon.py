@@ -28,6 +28,7 @@ from .connection import CephError
 from .daemon_states import RUNNING, addresses_of
 from .health import CephWait, not_in_quorum
 from .node import CephNode, Daemon, UnitFails, maintenance_note
+from .options import MonitorOptions
 
 MON_KEYRING = "/etc/pve/priv/ceph.mon.keyring"
 CRASH_KEYRING = "/etc/pve/ceph/ceph.client.crash.keyring"
@@ -91,10 +92,10 @@ class MonitorState:
 class Monitor(Daemon):
     kind, title = "mon", "monitor"
 
-    def __init__(self, node: CephNode, ident: str, params: Mapping[str, Any]) -> None:
-        super().__init__(node, ident, params)
-        self.address = params["address"]
-        self.may_recreate = ident in params["recreate"]
+    def __init__(self, node: CephNode, ident: str, options: MonitorOptions) -> None:
+        super().__init__(node, ident)
+        self.address = options.address
+        self.may_recreate = ident in options.recreate
         self._created = False
 
     def present(self, *, check: bool) -> tuple[MonitorState, MonitorState, list[str]]:

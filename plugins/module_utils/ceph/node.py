@@ -12,7 +12,7 @@ import re
 import shutil
 import stat
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from ..api.client import Client
@@ -29,8 +29,6 @@ from ..view.cluster import ClusterView
 from . import conf
 from .connection import Ceph, CephError
 
-# SERVICE_REGEX in PVE/Ceph/Services.pm
-IDENT = re.compile(r"[a-zA-Z0-9]([a-zA-Z0-9-]*[a-zA-Z0-9])?")
 # cfs_lock_file in PVE/Cluster.pm: another node held the lock of ceph.conf, and nothing was done
 _BUSY = re.compile(r"got lock request timeout")
 ASIDE = "/var/lib/ceph/set-aside"
@@ -194,7 +192,7 @@ class Daemon(abc.ABC):
     kind: str
     title: str
 
-    def __init__(self, node: CephNode, ident: str, _params: Mapping[str, Any]) -> None:
+    def __init__(self, node: CephNode, ident: str) -> None:
         self.node = node
         self.ident = ident
         self.entity = f"{self.kind}.{ident}"

@@ -13,42 +13,25 @@ from __future__ import annotations
 import ipaddress
 import shutil
 import time
-from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 from ..apt.packages import ensure
 from ..core import wording
-from ..core.effects import INTERRUPTS, Declared, effects_of
+from ..core.effects import INTERRUPTS, Declared
 from ..core.errors import InputError, ProxmoxError
 from ..core.parsers import read_bytes
 from ..core.wait import Deadline
 from ..host import keepalived
-from ..lease.lock import held
 from ..machine.certificates import fingerprint, presented_fingerprint, served_file
 from ..machine.commands import Command
 from ..machine.configuration import DAEMON_RELOAD, Configuration, Refresh, Setting, Symlink
 from ..machine.files import write
-from ..machine.machine import Machine, require_root
+from ..machine.machine import Machine
 from ..machine.pem import read_pair
 from . import conf
-from .node import CHOWN, IDENT
-
-if TYPE_CHECKING:
-    from ..definitions.running_module import RunningModule
-
-ARGUMENTS: dict[str, Any] = {
-    "name": {"type": "str"},
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-    "ceph_key": {"type": "str", "no_log": True},
-    "monitors": {"type": "str"},
-    "port": {"type": "int", "default": 7480},
-    "memory": {"type": "str", "default": "2G"},
-    "certificate": {"type": "str"},
-    "key": {"type": "str", "no_log": True},
-    "address": {"type": "str"},
-    "timeout": {"type": "int", "default": 300},
-}
-REQUIRED_TOGETHER = [("certificate", "key")]
+from .node import CHOWN
+from .options import GatewayOptions
 
 CONF = "/etc/ceph/rgw.conf"
 # A given certificate with its private key
@@ -90,31 +73,15 @@ def _declared(result: dict[str, Any], configured: Declared, action: str, *, inte
     return Declared(result, *wording.files(result, effects, removed=removed))
 
 
-def converge(module: RunningModule) -> dict[str, Any]:
-    require_root()
-    machine = Machine()
-
-    def work(*, check: bool) -> Declared:
-        gateway = Gateway(machine, module.params, check=check)
-        return gateway.present() if module.params["state"] == "present" else gateway.absent()
-
-    if not module.check_mode and machine.has_proxmox and INTERRUPTS in effects_of(work(check=True)):
-        with held(machine, f"change of the object gateway on {machine.hostname}", alone=True):
-            return work(check=False)
-    return work(check=module.check_mode)
-
-
 class Gateway:
-    def __init__(self, machine: Machine, params: Mapping[str, Any], *, check: bool) -> None:
-        self.machine, self.params, self.check = machine, params, check
-        name = machine.hostname if params["name"] is None else params["name"]
-        if not IDENT.fullmatch(name):
-            raise InputError(f"name: expected letters, digits and inner hyphens, found '{name}'.")
+    def __init__(self, machine: Machine, options: GatewayOptions, *, check: bool) -> None:
+        self.machine, self.options, self.check = machine, options, check
+        name = options.name or machine.hostname
         self.entity = f"client.rgw.{name}"
         self.unit = f"ceph-radosgw@rgw.{name}"
         self.folder = f"/var/lib/ceph/radosgw/ceph-rgw.{name}"
         self.limits = f"/etc/systemd/system/{self.unit}.service.d/baremetal-proxmox.conf"
-        self.address, self.port = params["address"], params["port"]
+        self.address, self.port = options.address or "", options.port
         # whether keepalived shares an address for this gateway
         self.shares = self.unit in (machine.read(keepalived.CONF) or "")
 
@@ -174,8 +141,8 @@ class Gateway:
 
     def _certificate(self) -> tuple[str | None, str, str | None]:
         """(content of C(PEM), options of the frontend, fingerprint of the certificate)."""
-        if self.params["certificate"]:
-            pair = read_pair(self.params["certificate"], self.params["key"], time.time())
+        if self.options.certificate:
+            pair = read_pair(self.options.certificate, self.options.key or "", time.time())
             return f"{pair.pem}{pair.key}\n", f"ssl_certificate={PEM}", pair.chain[0].fingerprint
         path = served_file(f"/etc/pve/nodes/{self.machine.hostname}", self.machine.lstat)
         found = fingerprint(self.machine.read(path) or "")
@@ -184,28 +151,21 @@ class Gateway:
         return None, f"ssl_certificate={path} ssl_private_key={path.removesuffix('.pem')}.key", found
 
     def _conf(self, frontend: str) -> str:
-        monitors = self.params["monitors"] or conf.read(self.machine.root).get("global", {}).get("mon_host")
+        monitors = self.options.monitors or conf.read(self.machine.root).get("global", {}).get("mon_host")
         if not monitors and not self.check:
             raise InputError("monitors: required, because this machine is no node of a cluster with Ceph.")
         own = {
             "rgw_frontends": f"beast ssl_port={self.port} {frontend}",
-            "rgw_max_concurrent_requests": str(max(self._memory // _WINDOW, 16)),
+            "rgw_max_concurrent_requests": str(max(read_bytes(self.options.memory) // _WINDOW, 16)),
         }
         return keepalived.MANAGED + conf.render({"global": {"mon_host": monitors or ""}, self.entity: own})
 
-    @property
-    def _memory(self) -> int:
-        try:
-            return read_bytes(self.params["memory"])
-        except ValueError as error:
-            raise InputError(f"memory: expected a size such as 2G, found '{self.params['memory']}'.") from error
-
     def _limits(self) -> str:
-        return keepalived.MANAGED + _LIMITS.format(conf=CONF, memory=self._memory)
+        return keepalived.MANAGED + _LIMITS.format(conf=CONF, memory=read_bytes(self.options.memory))
 
     def _keyring(self) -> str | None:
         """Without a given key, the present one."""
-        if key := self.params["ceph_key"]:
+        if key := self.options.ceph_key:
             return f"[{self.entity}]\n\tkey = {key}\n"
         present = self.machine.read(f"{self.folder}/keyring")
         if present is None and not self.check:
@@ -255,7 +215,7 @@ class Gateway:
                 raise ProxmoxError(f"{self.unit} fails as soon as it starts.", hint=f"See 'journalctl -u {self.unit}'.")
             return presented_fingerprint("127.0.0.1", self.port) == served, state
 
-        Deadline(self.params["timeout"]).until(f"the gateway to answer on port {self.port}", answers, interval=0.5)
+        Deadline(self.options.timeout).until(f"the gateway to answer on port {self.port}", answers, interval=0.5)
 
     # -- the shared address
 
@@ -278,10 +238,7 @@ class Gateway:
         return "\n".join(check) + "\n" + keepalived.instance(self.address, self._interface(), 100, more)
 
     def _interface(self) -> str:
-        try:
-            address = ipaddress.IPv4Address(self.address)
-        except ValueError as error:
-            raise InputError(f"address: expected an IPv4 address, found '{self.address}'.") from error
+        address = ipaddress.IPv4Address(self.address)
         for link in self.machine.links():
             own = [f"{one['local']}/{one['prefixlen']}" for one in link["addr_info"] if one["local"] != self.address]
             if any(address in ipaddress.ip_network(one, strict=False) for one in own):

@@ -8,12 +8,20 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass
-from typing import Any
+from typing import Any, Literal
 
 from ..core.errors import ProxmoxError
+from .option import option
 from .running_module import RunningModule
 
-ARGUMENTS: dict[str, dict[str, Any]] = {"on_mismatch": {"type": "str", "choices": ["fail", "warn"], "default": "fail"}}
+
+@dataclass(frozen=True, kw_only=True)
+class MismatchOptions:
+    on_mismatch: Literal["fail", "warn"] = option("fail", added="0.8.0")
+    """What to do if an existing OSD or ZFS pool lacks a setting of its item that only its creation can apply. For an OSD, these
+    are encryption and the DB and WAL devices, and for a pool, the RAID level and C(ashift).
+
+    V(fail) fails after all other changes, unless the module takes back the disks of a reinstalled node."""
 
 
 @dataclass(frozen=True)
@@ -29,12 +37,14 @@ class Mismatch:
         return f"{self.problem}. {self.hint}."
 
 
-def report_mismatches(module: RunningModule, mismatches: Sequence[Mismatch], result: dict[str, Any]) -> dict[str, Any]:
+def report_mismatches(
+    module: RunningModule, mismatches: Sequence[Mismatch], result: dict[str, Any], *, fails: bool
+) -> dict[str, Any]:
     """Return the result with them, or fail. The module has made its changes, so none of them keeps a disk from being replaced."""
     if not mismatches:
         return result
     result = {**result, "mismatches": list(map(asdict, mismatches))}
-    if module.params["on_mismatch"] == "fail" and not module.params.get("take_back_from"):
+    if fails:
         raise ProxmoxError("\n".join(map(str, mismatches)), **result)
     for mismatch in mismatches:
         module.warn(str(mismatch))

@@ -14,10 +14,12 @@ from ..api.connection import Api
 from ..ceph.osd.disks import Disks
 from ..core.errors import Refused
 from ..core.findings import Invalid
+from ..definitions.option import spec_of
 from ..hardware import zfs
 from ..machine import fstab
+from ..pbs.options import DatastoreDisk
 from ..storage import converge
-from ..storage.file_systems import DATASTORE_SPEC, FileSystem
+from ..storage.file_systems import FileSystem
 from ..storage.mount_points import MOUNTS
 from . import storage
 from .resources import Found
@@ -88,6 +90,6 @@ def _pool(api: Api, disks: Disks, name: str) -> Item:
     special = zfs.vdevs(tree, "special")
     if len(special) == 1:
         item["special"] = storage.members(disks, special)
-    if item.keys() - DATASTORE_SPEC.keys() or len(tree["children"][1:]) > ("special" in item):
+    if item.keys() - spec_of(DatastoreDisk).keys() or len(tree["children"][1:]) > ("special" in item):
         raise Invalid("no option describes the layout of its pool")
     return item

@@ -10,8 +10,7 @@ format disks that are empty in every respect, and check all of them before they 
 
 from __future__ import annotations
 
-import contextlib
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
@@ -19,6 +18,7 @@ from ..api.client import Client
 from ..api.connection import Api
 from ..api.product import BACKUP_SERVER
 from ..ceph.osd.disks import Disks
+from ..core import variables
 from ..core.errors import ApiError, NotInstalled, ProxmoxError, TaskError, Timeout
 from ..core.findings import Finding, listed
 from ..definitions import mismatches
@@ -30,7 +30,7 @@ from ..lease.lost_node import advice
 from ..machine.machine import Machine
 from ..view.cluster import ClusterView
 from . import btrfs, luns, mount_unit, mounted_layout, takeover, zpool, zpool_import, zpool_layout
-from .file_systems import CONSENTS, DATASTORE_SPEC, STORAGE_SPEC, FileSystem, check, unusable
+from .file_systems import FileSystem, check, unusable
 from .mount_points import MOUNTS, NODE_MOUNTS
 from .zpool_extension import Attachment, NewVdev
 
@@ -40,16 +40,6 @@ if TYPE_CHECKING:
 
 WORKERS = frozenset({"dircreate", "zfscreate", "lvmcreate", "lvmthincreate"})
 _API = "/nodes/{node}/disks"
-
-
-def _arguments(spec: dict[str, Any]) -> dict[str, Any]:
-    return {"config": {"type": "list", "elements": "dict", "required": True, "options": spec}, **mismatches.ARGUMENTS}
-
-
-DATASTORE_ARGUMENTS, STORAGE_ARGUMENTS = map(_arguments, (DATASTORE_SPEC, STORAGE_SPEC))
-STORAGE_ARGUMENTS |= {name: {"type": "list", "elements": "str", "default": []} for name in CONSENTS}
-STORAGE_ARGUMENTS["take_back_from"] = {"type": "str"}
-STORAGE_ARGUMENTS["take_back_pools"] = {"type": "list", "elements": "str", "default": []}
 
 Storages = Mapping[str, Storage]
 
@@ -76,7 +66,7 @@ def plan(
 
     C(pools): further ZFS pools that a reinstalled node takes back.
     """
-    refuse([one.inside("config") for one in check(wanted)])
+    refuse([one.inside(variables.name("config")) for one in check(wanted)])
     existing = _existing(api, wanted)
     steps: list[zpool.AnyStep | TakeBackStep | takeover.Mount | mount_unit.Start] = []
     findings: list[Finding] = []
@@ -116,7 +106,7 @@ def plan(
             differing += mounted_layout.list_mismatches(disks, one)
     if not reinstalled:
         findings = [_name_recovery(disks, wanted, finding) for finding in findings]
-    findings = [one.inside("config") for one in [*findings, *_other_type(wanted, known or {})]]
+    findings = [one.inside(variables.name("config")) for one in [*findings, *_other_type(wanted, known or {})]]
     refuse([one for one in findings if not one.warning])
     if api and reinstalled:
         for other in _unlisted_pools(api, disks, wanted, reinstalled, pools):
@@ -183,7 +173,7 @@ def create(api: Api, disks: Disks, missing: Sequence[FileSystem]) -> None:
                 api.post(f"{_API}/directory", name=one.name, **single, filesystem=one.kind)
         except ProxmoxError as error:
             if isinstance(error, (TaskError, Timeout)):
-                error.message = f"config[{one.name}]: {error.message}"
+                error.message = f"{variables.name('config')}[{one.name}]: {error.message}"
                 error.hint = f"Check {listed(one.devices)}, which may be partly set up. This module never wipes a disk."
                 error.fields["changed"] = True
             elif number:
@@ -287,56 +277,53 @@ def _taken(disks: Disks, one: FileSystem) -> Iterator[Finding]:
         yield from unusable(disks, one, option, devices)
 
 
-def converge_storages(
-    module: RunningModule, connect: Callable[[], Client] | None = None, machine: Machine | None = None
+def set_up_disks(
+    module: RunningModule,
+    client: Client,
+    wanted: Sequence[FileSystem],
+    *,
+    on_mismatch: str,
+    reinstalled: str = "",
+    pools: Sequence[str] = (),
 ) -> dict[str, Any]:
-    """The module C(node_storage)."""
-    return _converge(module, connect or (lambda: Client.local(reads=module.check_mode)), machine)
-
-
-def converge_datastores(
-    module: RunningModule, connect: Callable[[], Client] | None = None, machine: Machine | None = None
-) -> dict[str, Any]:
-    """The module C(pbs_disk)."""
-    return _converge(module, connect or (lambda: Client.local(BACKUP_SERVER, reads=module.check_mode)), machine)
-
-
-def _converge(module: RunningModule, connect: Callable[[], Client], machine: Machine | None) -> dict[str, Any]:
-    with contextlib.closing(connect()) as client:
-        if not client.installed and not module.check_mode:
-            product = client.product
-            hint = f"Install it first (role {product.role})."
-            raise NotInstalled(f"{product.title} is not installed on this host.", hint=hint)
-        api = Api(client) if client.installed else None
-        if api:
-            api.only_compares = module.check_mode
-        present = Disks(machine or Machine())
-        wanted = [FileSystem.from_config(one, module.params) for one in module.params["config"]]
-        known = storages(api, wanted)
-        reinstalled, pools = module.params.get("take_back_from") or "", module.params.get("take_back_pools") or ()
-        planned = plan(api, present, wanted, known, reinstalled, pools)
-        for warning in planned.warnings:
-            module.warn(f"{warning}.")
-        # the installer has made a storage in the pool that the node boots from
-        boot = {
-            one.name
-            for one in wanted
-            if one.kind == "zfs" and any(one.on(disk) for disk in present.all.values() if disk.facts["boot"])
-        }
-        added = unlisted(client.node if api else "", [one for one in wanted if one.name not in boot], known)
-        if api:
-            imported = [step.pool for step in planned.steps if isinstance(step, zpool_import.Import)]
-            joined = [one for one in wanted if one.name in known and one in (*added, *planned.missing, *imported)]
-            refuse(
-                [found.inside("config") for one in joined for found in luns.taken(api, present, one, known[one.name])]
-            )
-        if api and not module.check_mode:
-            create(api, present, planned.missing)
-            for step in planned.steps:
-                step.run(present.machine)
-            publish(api, added, known)
+    """Return the result of C(node_storage) or C(pbs_disk). See C(plan)."""
+    if not client.installed and not module.check_mode:
+        product = client.product
+        hint = f"Install it first (role {product.role})."
+        raise NotInstalled(f"{product.title} is not installed on this host.", hint=hint)
+    api = Api(client) if client.installed else None
+    if api:
+        api.only_compares = module.check_mode
+    present = Disks(Machine())
+    known = storages(api, wanted)
+    planned = plan(api, present, wanted, known, reinstalled, pools)
+    for warning in planned.warnings:
+        module.warn(f"{warning}.")
+    # the installer has made a storage in the pool that the node boots from
+    boot = {
+        one.name
+        for one in wanted
+        if one.kind == "zfs" and any(one.on(disk) for disk in present.all.values() if disk.facts["boot"])
+    }
+    added = unlisted(client.node if api else "", [one for one in wanted if one.name not in boot], known)
+    if api:
+        imported = [step.pool for step in planned.steps if isinstance(step, zpool_import.Import)]
+        joined = [one for one in wanted if one.name in known and one in (*added, *planned.missing, *imported)]
+        refuse(
+            [
+                found.inside(variables.name("config"))
+                for one in joined
+                for found in luns.taken(api, present, one, known[one.name])
+            ]
+        )
+    if api and not module.check_mode:
+        create(api, present, planned.missing)
+        for step in planned.steps:
+            step.run(present.machine)
+        publish(api, added, known)
     created = [one.summary() for one in [*planned.missing, *planned.steps]]
     created += [one.summary("add") for one in added if one not in planned.missing]
     wwns = {} if client.product is BACKUP_SERVER else {"wwns": luns.claimed(present, wanted)}
     result = {"changed": bool(created), "changes": created, **wwns, "diff": {"before": [], "after": created}}
-    return mismatches.report_mismatches(module, planned.mismatches, result)
+    fails = on_mismatch == "fail" and not reinstalled
+    return mismatches.report_mismatches(module, planned.mismatches, result, fails=fails)

@@ -16,19 +16,8 @@ from ..core import wording
 from ..core.effects import Declared
 from ..core.findings import Finding, listed
 from .mount_points import MOUNTS, NODE_MOUNTS
+from .options import RAID
 
-# The least number of disks (create_zpool in zfs.rs, PVE/API2/Disks/ZFS.pm). raid10 takes pairs.
-RAID = {
-    "single": 1,
-    "mirror": 2,
-    "raid10": 4,
-    "raidz": 3,
-    "raidz2": 4,
-    "raidz3": 5,
-    "draid": 3,
-    "draid2": 4,
-    "draid3": 5,
-}
 # The disks that a pool survives the loss of. A mirror has one less than disks.
 PARITY = {"single": 0, "raid10": 1, "raidz": 1, "raidz2": 2, "raidz3": 3, "draid": 1, "draid2": 2, "draid3": 3}
 BTRFS_RAID = ("single", "mirror", "raid10")
@@ -40,28 +29,6 @@ CONSENTS = ("allow_import", "force_import", "allow_extend")
 TOOLS = {"btrfs": "btrfs-progs", "xfs": "xfsprogs", "zfs": "zfsutils-linux"}
 # Devices of a ZFS pool that do not hold its data, by option
 CLASSES = ("log", "cache", "special")
-_DEVICES = {"type": "list", "elements": "path"}
-_NAMED = {
-    "name": {"type": "str", "required": True},
-    "devices": {**_DEVICES, "required": True},
-    "replace_healthy": {"type": "bool", "default": False},
-}
-DATASTORE_SPEC = {
-    **_NAMED,
-    "filesystem": {"type": "str", "choices": ["ext4", "xfs", "zfs"], "default": "ext4"},
-    "raidlevel": {"type": "str", "choices": [level for level in RAID if not level.startswith("draid")]},
-    "special": _DEVICES,
-}
-STORAGE_SPEC = {
-    **_NAMED,
-    "type": {"type": "str", "choices": ["zfs", "lvmthin", "lvm", "ext4", "xfs", "btrfs"], "required": True},
-    "raidlevel": {"type": "str", "choices": list(RAID)},
-    "vdevs": {"type": "int"},
-    "draid": {"type": "dict", "options": {"data": {"type": "int"}, "spares": {"type": "int"}}},
-    "ashift": {"type": "int"},
-    "compression": {"type": "str", "choices": ["on", "off", "gzip", "lz4", "lzjb", "zle", "zstd"]},
-    **{name: _DEVICES for name in CLASSES},
-}
 
 
 @dataclass(frozen=True)

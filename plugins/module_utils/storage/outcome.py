@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any, Protocol
 
+from ..core import variables
 from ..core.effects import Declared
 from ..core.errors import ProxmoxError
 from ..core.reader import require_reader
@@ -34,7 +35,7 @@ def run_steps(machine: Machine, steps: Iterable[Step]) -> None:
             with recording.making(entry.changes):
                 step.run(machine)
         except ProxmoxError as error:
-            error.message = f"config[{entry['item']}]: {error.message}"
+            error.message = f"{variables.name('config')}[{entry['item']}]: {error.message}"
             error.fields.update(changed=bool(done), changes=done)
             raise
         done.append(entry)

@@ -12,14 +12,12 @@ from __future__ import annotations
 
 import contextlib
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
-from ..api.client import Client
 from ..api.connection import Api
-from ..core import wording
-from ..core.errors import NotInstalled, ProxmoxError, Timeout
+from ..core import variables, wording
+from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import Finding, expected, listed
 from ..core.wait import Deadline
 from ..definitions.changes import refuse
@@ -30,11 +28,6 @@ from ..machine.commands import Command
 from ..machine.machine import Machine
 from ..view.cluster import ClusterView
 
-if TYPE_CHECKING:
-    from ..definitions.running_module import RunningModule
-
-SPEC = {"name": {"type": "str", "required": True}, "wwid": {"type": "str", "required": True}, "vgname": {"type": "str"}}
-ARGUMENTS = {"config": {"type": "list", "elements": "dict", "required": True, "options": SPEC}}
 # Without --yes, LVM also refuses a device with a signature
 VGCREATE = Command(("vgcreate",), ("name", "device"))
 # One for all LUNs, because two runs may call the same LUN differently
@@ -107,7 +100,7 @@ class Survey:
     def plan(self, wanted: Sequence[Group]) -> tuple[list[Work], list[Finding]]:
         """The work and the warnings. Raises C(Refused)."""
         found = [entry for one in wanted for entry in (*self._storage(one), *self._lun(one))]
-        findings = [one.inside("config") for one in found if isinstance(one, Finding)]
+        findings = [one.inside(variables.name("config")) for one in found if isinstance(one, Finding)]
         refuse([one for one in findings if not one.warning])
         return [one for one in found if isinstance(one, Work) and (one.device or one.define)], findings
 
@@ -170,12 +163,12 @@ def _apply(api: Api, machine: Machine, work: Work) -> None:
         if work.define:
             api.post("/storage", storage=one.name, type="lvm", vgname=one.vgname, content="rootdir,images", shared=True)
     except ProxmoxError as error:
-        error.message = f"config[{one.name}]: {error.message}"
+        error.message = f"{variables.name('config')}[{one.name}]: {error.message}"
         error.fields["changed"] = True
         raise
 
 
-def _exclusively(api: Api, machine: Machine, devices: Devices, group: Group) -> list[Work]:
+def create_exclusively(api: Api, machine: Machine, devices: Devices, group: Group) -> list[Work]:
     """Plans again under the lock, because another node may have been faster. Returns what was left to do."""
     with cfs.locked(machine.root, LOCK):
         work, _warnings = Survey(api, machine, devices, early=False).plan([group])
@@ -184,34 +177,7 @@ def _exclusively(api: Api, machine: Machine, devices: Devices, group: Group) -> 
     return work
 
 
-def _await(machine: Machine, wanted: Sequence[Group]) -> None:
+def await_luns(machine: Machine, wanted: Sequence[Group]) -> None:
     # the plan names those that are still missing
     with contextlib.suppress(Timeout):
         Deadline(PATIENCE).until("the LUNs", lambda: (all(san.link(machine, one.wwid) for one in wanted), None))
-
-
-def converge(
-    module: RunningModule,
-    connect: Callable[[], Client] | None = None,
-    machine: Machine | None = None,
-    devices: Devices | None = None,
-) -> dict[str, object]:
-    """The module C(storage_shared_lvm)."""
-    wanted = [Group.from_config(one) for one in module.params["config"]]
-    refuse([one.inside("config") for one in check(wanted)])
-    machine = machine or Machine()
-    devices = devices or Devices(machine)
-    with contextlib.closing(connect() if connect else Client.local(reads=module.check_mode)) as client:
-        if not client.installed and not module.check_mode:
-            raise NotInstalled("Proxmox VE is not installed on this host.", hint="Install it first (role pve_host).")
-        api = Api(client) if client.installed else None
-        survey = Survey(api, machine, devices, early=module.check_mode)
-        if not module.check_mode:
-            _await(machine, [one for one in wanted if one.name not in survey.storages])
-        work, warnings = survey.plan(wanted)
-        if api and not module.check_mode:
-            work = [done for one in work for done in _exclusively(api, machine, devices, one.group)]
-    for warning in warnings:
-        module.warn(f"{warning}.")
-    changes = [summary for one in work for summary in one.summaries()]
-    return {"changed": bool(changes), "changes": changes, "diff": {"before": [], "after": changes}}

@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ..ceph.osd.disks import Disk, Disks
-from ..core import wording
+from ..core import variables, wording
 from ..core.effects import MOVES_DATA
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
@@ -66,7 +66,7 @@ class PoolChange:
             force = ["-f"] if self.option == "special" and str(self.pool.raidlevel).startswith("draid") else []
             machine.cli.run(ADD, arguments=[*force, name, self.option, *mirror, *devices])
         except ProxmoxError as error:
-            error.message = f"config[{name}].{self.option}: {error.message}"
+            error.message = f"{variables.name('config')}[{name}].{self.option}: {error.message}"
             raise
 
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..ceph.osd.disks import Disk, Disks
-from ..core import wording
+from ..core import variables, wording
 from ..core.effects import MOVES_DATA
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
@@ -50,7 +50,7 @@ class NewVdev:
         try:
             machine.cli.run(ADD, pool=self.pool.name, level=self.level, devices=devices, timeout=300)
         except ProxmoxError as error:
-            error.message = f"config[{self.pool.name}].devices: {error.message}"
+            error.message = f"{variables.name('config')}[{self.pool.name}].devices: {error.message}"
             raise
 
 
@@ -81,7 +81,7 @@ class Attachment:
             if self.model:
                 machine.path(MARK).unlink(missing_ok=True)
         except ProxmoxError as error:
-            error.message = f"config[{self.pool.name}].{self.option}: {error.message}"
+            error.message = f"{variables.name('config')}[{self.pool.name}].{self.option}: {error.message}"
             raise
 
 

@@ -14,7 +14,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from ..ceph.osd.disks import Disk, Disks
-from ..core import wording
+from ..core import variables, wording
 from ..core.errors import CliError, NotInstalled, ProxmoxError
 from ..core.findings import Finding, listed
 from ..machine.commands import SYSTEMCTL, Command
@@ -49,10 +49,10 @@ class Import:
                 unit = machine.cli.run(ESCAPE, name=self.pool.name).stdout.strip()
                 machine.cli.run(SYSTEMCTL, verb="enable", units=[unit])
         except ProxmoxError as error:
-            error.message = f"config[{self.pool.name}]: {error.message}"
+            error.message = f"{variables.name('config')}[{self.pool.name}]: {error.message}"
             # the list shows one status only, so another one may have hidden this
             if isinstance(error, CliError) and not force and _ELSEWHERE.search(error.stderr):
-                error.message, error.hint = str(_in_use(self.pool).inside("config")), None
+                error.message, error.hint = str(_in_use(self.pool).inside(variables.name("config"))), None
             raise
 
 

@@ -10,7 +10,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any, Protocol
 
-from ...module_utils.ceph.resources.pool_defaults import API_SIZES, completed
+from ...module_utils.ceph.options import POOL_SIZES
+from ...module_utils.ceph.resources.pool_defaults import completed
 from ...module_utils.ceph.resources.pools import CODING
 from ...module_utils.definitions.kinds import INT
 
@@ -60,7 +61,7 @@ def list_items(variables: Variables, variable: str) -> list[Mapping[str, Any]]:
 
 def list_demands(variables: Variables) -> list[Demand]:
     """An item of pve_ceph_pools may also describe a pool that Ceph creates by itself."""
-    size = read_number(variables.get("pve_ceph_size")) or API_SIZES["size"]
+    size = read_number(variables.get("pve_ceph_size")) or POOL_SIZES["size"]
     rules = {str(rule["name"]): rule for rule in list_items(variables, "pve_ceph_crush_rules")}
     found = {demand.name: demand for demand in _of_daemons(variables, size)}
     for item in list_items(variables, POOLS):

@@ -17,8 +17,7 @@ from .machine import OSD_DEVICES, Check, find, may_wipe, wipe_hint
 def local_storage(machine: Machine) -> Iterator[Finding]:
     """What M(node_storage) has refused in check mode. A hook may still prepare the disks."""
     for problem in machine.declared.get("storage_problems", ()):
-        text = f"pve_storage_local{str(problem).removeprefix('config')}"
-        yield machine.finding("storage_device_usable", text, warning=bool(machine.declared.get("hooks")))
+        yield machine.finding("storage_device_usable", problem, warning=bool(machine.declared.get("hooks")))
     if failure := machine.declared.get("storage_failure"):
         problem = f"pve_storage_local: the disks could not be checked: {failure}"
         yield machine.finding("storage_device_usable", problem, "They are checked again after the join", warning=True)

@@ -6,16 +6,16 @@
 
 from __future__ import annotations
 
+from typing import Literal
+
 from ...module_utils.health.rows.disks import MISMATCH
 from . import health_policy
 from .context import Host
 from .recovering import is_recovering
 
-WARN = {"on_mismatch": "warn"}
 
-
-def choose_options(host: Host) -> dict[str, str]:
-    """Return the option of ceph_osd, node_storage and pbs_disk for this run."""
+def choose(host: Host) -> Literal["fail", "warn"]:
+    """Return C(on_mismatch) of ceph_osd, node_storage and pbs_disk for this run."""
     is_verified_later = host.run.planning or host.run.variables.get("__pve_site")
     is_waived = any(name.partition("/")[0] == MISMATCH for name in health_policy.known(host))
-    return WARN if is_verified_later or is_waived or is_recovering(host) else {}
+    return "warn" if is_verified_later or is_waived or is_recovering(host) else "fail"

@@ -252,12 +252,13 @@ argument_specs:
             choices: [present, absent]
             default: present
             description: V(absent) destroys the dataset and its snapshots, if O(pbs_server_datasets_remove) lists it.
-      pbs_server_datasets_remove:
-        version_added: 0.7.0
+      pbs_server_datasets_remove:  # generated
         type: list
         elements: str
         default: []
-        description: Absent datasets of O(pbs_server_datasets) that may be destroyed. One that holds a datastore is refused.
+        description: Absent datasets of C(pbs_server_datasets) that may be destroyed with their data and snapshots. One
+          that is in use, such as by a datastore, is refused.
+        version_added: 0.7.0
       pbs_server_mounts:
         type: list
         elements: dict

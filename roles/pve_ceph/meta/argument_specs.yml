@@ -72,12 +72,12 @@ argument_specs:
         description: >-
           Network for replication between OSDs. Defaults to the network with the C(ceph_cluster) purpose, or the public
           network.
-      pve_ceph_size:
+      pve_ceph_size:  # generated
         type: int
-        description: Number of replicas for new pools that do not set C(size). Defaults to 3.
-      pve_ceph_min_size:
+        description: Number of copies in new pools that do not set C(size). The default is 3.
+      pve_ceph_min_size:  # generated
         type: int
-        description: Minimum number of replicas required for I/O, for new pools that do not set C(min_size). Defaults to 2.
+        description: Number of copies that a new pool needs for I/O, unless it sets C(min_size). The default is 2.
       pve_ceph_osds:
         type: list
         elements: dict
@@ -139,10 +139,11 @@ argument_specs:
       ceph_allow_wipe:
         type: bool
         description: Allow this run to wipe disks marked with C(wipe). Set it with C(-e), never in the inventory.
-      pve_ceph_timeout:
+      pve_ceph_timeout:  # generated
         type: int
         default: 300
-        description: Seconds to wait for a new monitor to join the quorum, or for a manager or metadata server to start.
+        description: Time limit in seconds for all work on a monitor, manager or metadata server, including the wait for
+          Ceph, and for an object gateway to answer.
       pve_ceph_crush_rules:
         type: list
         elements: dict
@@ -185,24 +186,23 @@ argument_specs:
         elements: str
         default: []
         description: Inventory names of the hosts whose object gateway is removed. The data is kept.
-      pve_ceph_rgw_address:
+      pve_ceph_rgw_address:  # generated
         type: str
-        description: >-
-          IPv4 address that the object gateways share. One gateway holds the address, and another takes over if that gateway
-          fails. Its last octet is the VRRP router ID.
-      pve_ceph_rgw_port:
+        description: IPv4 address that the object gateways share. One holds it, and another takes over if that one fails.
+          Its last octet is the VRRP router ID. Each machine needs its own address in the same network.
+      pve_ceph_rgw_port:  # generated
         type: int
         default: 7480
-        description: TCP port of the object gateways for HTTPS.
-      pve_ceph_rgw_memory:
+        description: TCP port of the object gateway for HTTPS.
+      pve_ceph_rgw_memory:  # generated
         type: str
         default: 2G
-        description: Maximum memory of an object gateway. The number of simultaneous transfers depends on it.
-      pve_ceph_rgw_certificate:
+        description: Maximum memory of the object gateway. The number of simultaneous transfers depends on it.
+      pve_ceph_rgw_certificate:  # generated
         type: str
-        description: >-
-          Certificate of the object gateways in PEM format, followed by its chain. Defaults to the certificate of each node.
-      pve_ceph_rgw_key:
+        description: Certificate of the object gateway in PEM format, followed by its chain. The default is that of its
+          Proxmox VE node.
+      pve_ceph_rgw_key:  # generated
         type: str
         no_log: true
         description: Private key of C(pve_ceph_rgw_certificate) in PEM format, without a passphrase.

@@ -75,24 +75,25 @@ argument_specs:
             type: bool
             default: false
             description: Whether to also replace disks of a ZFS pool that have not failed.
-      pve_storage_allow_import:
+      pve_storage_allow_import:  # generated
         type: list
         elements: str
         default: []
-        description: ZFS pools of O(pve_storage_local) to import if they are on the listed disks.
-      pve_storage_force_import:
+        description: Names of ZFS pools to import if they are on the listed disks. Without this, such disks are refused.
+          A pool that another host or an earlier installation has not exported also needs C(pve_storage_force_import).
+      pve_storage_force_import:  # generated
         type: list
         elements: str
         default: []
-        description: >-
-          ZFS pools to import even if another host or an earlier installation has not exported them. A forced import destroys
-          the pool if another host is still using it.
-      pve_storage_allow_extend:
+        description: Names of ZFS pools to import even if another host has not exported them. Includes
+          C(pve_storage_allow_import). If that host still uses the pool, the import destroys it.
+      pve_storage_allow_extend:  # generated
         type: list
         elements: str
         default: []
-        description: >-
-          ZFS pools that may be extended with the additional disks in O(pve_storage_local). Adding a vdev cannot be undone.
+        description: Names of ZFS pools that get the additional empty disks in C(pve_storage_local), as further disks of
+          a mirror, as further vdevs, or as a special vdev. A new vdev has the level and width of the others. Adding it
+          cannot be undone.
       pve_storage_datasets:
         type: list
         elements: dict
@@ -115,12 +116,13 @@ argument_specs:
             choices: [present, absent]
             default: present
             description: V(absent) destroys the dataset and its snapshots, if O(pve_storage_datasets_remove) lists it.
-      pve_storage_datasets_remove:
+      pve_storage_datasets_remove:  # generated
         type: list
         elements: str
         default: []
+        description: Absent datasets of C(pve_storage_datasets) that may be destroyed with their data and snapshots. One
+          that is in use, such as by a datastore, is refused.
         version_added: 0.6.0
-        description: Absent datasets of O(pve_storage_datasets) that may be destroyed with their data and snapshots.
       pve_storage_iscsi_logins:
         type: list
         elements: dict

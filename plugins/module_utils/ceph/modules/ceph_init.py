@@ -6,25 +6,61 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import Client
+from ...core.effects import Change, Declared
+from ...core.errors import NotInstalled
 from ...definitions.operation import Operation, Result
-from ..init import ARGUMENTS, converge, local
+from ...definitions.option import read_options
+from ...machine.machine import Machine, require_root
+from .. import connection, init
+from ..options import InitOptions
 
 
 class CephInit(Operation):
     module = "ceph_init"
-    arguments = ARGUMENTS
+    options = InitOptions
     planned = True
 
-    def __init__(self, connect: Callable[[], Client] = local) -> None:
+    def __init__(self, connect: Callable[[], Client] = init.local) -> None:
         self.connect = connect
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module, self.connect)
+        require_root()
+        options, machine = read_options(InitOptions, module.params), Machine()
+        if not connection.installed(machine.root):
+            if not module.check_mode:
+                raise NotInstalled(
+                    f"{machine.hostname}: Ceph is not installed.", hint="Install it with the role pve_ceph."
+                )
+            module.warn(f"{machine.hostname}: Ceph is not installed. The plan assumes a new cluster.")
+        before = init.read(machine)
+        init.check(options, before)
+        lacking = init.missing(options, before)
+        after = before.view()
+        if lacking and module.check_mode:
+            after = init.predicted(options, before)
+        elif lacking:
+            with contextlib.closing(self.connect()) as client:
+                after = init.initialize(options, before, machine, client).view()
+        if sizes := init.other_sizes(options, before):
+            if not module.check_mode:
+                init.write_sizes(machine, sizes)
+            after = {**(after or {}), **sizes}
+            lacking += sizes
+        result = {
+            "changed": bool(lacking),
+            "ceph": after,
+            "missing": lacking,
+            "diff": {"before": {"ceph": before.view()}, "after": {"ceph": after}},
+        }
+        if lacking and before.initialized:
+            return Declared(result, Change("update", "the configuration of Ceph", options=tuple(lacking)))
+        return Declared(result, Change("initialize", "Ceph")) if lacking else result
 
     documentation = """
 short_description: Initialize Ceph in a Proxmox VE cluster
@@ -45,19 +81,6 @@ attributes:
   platform:
     platforms: debian
     support: full
-options:
-  network:
-    description: Public network of Ceph, for monitors and clients. By default, that of the node's address.
-  cluster_network:
-    description: Network for replication between OSDs. The default is O(network).
-  size:
-    description: Default number of copies in new pools, 3 unless set.
-  min_size:
-    description: Default number of copies that a new pool needs to accept writes, 2 unless set.
-  disable_cephx:
-    description:
-      - Whether authentication is disabled, so that everybody in the network can read and write all data.
-      - Cannot be changed later.
 requirements:
   - python3-proxmoxer
   - python3-requests

@@ -11,14 +11,16 @@ from collections.abc import Callable
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from .. import daemons
 from ..mgr_mds import MetadataServer
 from ..node import CephNode
+from ..options import ServiceOptions
 
 
 class CephMds(Operation):
     module = "ceph_mds"
-    arguments = {**daemons.SPEC, "allow_last": {"type": "bool", "default": False}}
+    options = ServiceOptions
     api = True
     lock = True
 
@@ -26,7 +28,9 @@ class CephMds(Operation):
         self.connect = connect
 
     def converge(self, module: AnsibleModule) -> Result:
-        return daemons.converge(module, "mds", MetadataServer, self.connect)
+        return daemons.converge(
+            module, read_options(ServiceOptions, module.params), "mds", MetadataServer, self.connect
+        )
 
     documentation = """
 short_description: Manage Ceph metadata servers of a node
@@ -40,10 +44,8 @@ notes:
   - Since Ceph 14.1.1, standby-replay (Proxmox's C(hotstandby)) is a setting of the file system, not of the server.
 extends_documentation_fragment:
   - baremetal.proxmox.ceph_daemon
+  - baremetal.proxmox.ceph
   - ansible.builtin.action_common_attributes
-options:
-  allow_last:
-    description: Whether an MDS may be removed that a file system needs.
 seealso:
   - module: baremetal.proxmox.ceph_mon
 """

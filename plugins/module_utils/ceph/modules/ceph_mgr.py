@@ -11,14 +11,16 @@ from collections.abc import Callable
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from .. import daemons
 from ..mgr_mds import Manager
 from ..node import CephNode
+from ..options import ServiceOptions
 
 
 class CephMgr(Operation):
     module = "ceph_mgr"
-    arguments = {**daemons.SPEC, "allow_last": {"type": "bool", "default": False}}
+    options = ServiceOptions
     api = True
     lock = True
 
@@ -26,7 +28,7 @@ class CephMgr(Operation):
         self.connect = connect
 
     def converge(self, module: AnsibleModule) -> Result:
-        return daemons.converge(module, "manager", Manager, self.connect)
+        return daemons.converge(module, read_options(ServiceOptions, module.params), "manager", Manager, self.connect)
 
     documentation = """
 short_description: Manage the Ceph manager of a node
@@ -37,10 +39,8 @@ notes:
   - Needs a monitor. Proxmox creates a manager together with the first one, which then stays as it is.
 extends_documentation_fragment:
   - baremetal.proxmox.ceph_daemon
+  - baremetal.proxmox.ceph
   - ansible.builtin.action_common_attributes
-options:
-  allow_last:
-    description: Whether the last manager may be removed.
 seealso:
   - module: baremetal.proxmox.ceph_mon
   - module: baremetal.proxmox.ceph_mgr_module

@@ -7,18 +7,26 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ...core import wording
+from ...core.effects import Declared
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
+from ...lease.lock import held
+from ...machine.machine import Machine
+from .. import mgr_modules
 from ..connection import Ceph, asking
-from ..mgr_modules import ARGUMENTS, REQUIRED_IF, converge
+from ..health import CephWait
+from ..options import ManagerModuleOptions
 
 
 class CephMgrModule(Operation):
     module = "ceph_mgr_module"
-    arguments = ARGUMENTS
-    relations = {"required_if": REQUIRED_IF}
+    options = ManagerModuleOptions
+    relations = {"required_if": [("state", "merged", ["config"]), ("state", "overridden", ["config"])]}
     planned = True
     api = True
     lock = True
@@ -27,7 +35,37 @@ class CephMgrModule(Operation):
         self.connect = connect
 
     def converge(self, module: AnsibleModule) -> Result:
-        return asking(module, self.connect, converge)
+        return asking(module, self.connect, self._switch)
+
+    def _switch(self, module: AnsibleModule, ceph: Ceph | None) -> dict[str, Any]:
+        options = read_options(ManagerModuleOptions, module.params)
+        if ceph is None:
+            module.warn("There is no Ceph cluster yet. The plan assumes a new one.")
+        elif not module.check_mode:
+            # only a manager knows its modules
+            CephWait(ceph, options.timeout).manager()
+        before = mgr_modules.read(ceph)
+        if options.state == "gathered":
+            found = [{"name": name, "enabled": True} for name in before.enabled]
+            return {"changed": False, "modules": before.enabled, "config": found}
+        changes = mgr_modules.plan(before, options.config or [], only=options.state == "overridden")
+        after = sorted({*before.enabled, *changes.enable} - {*changes.disable})
+        changed = bool(changes.enable or changes.disable)
+        if ceph is not None and not module.check_mode and changed:
+            with held(Machine(), "restart of the active Ceph manager"):
+                after = mgr_modules.apply(ceph, changes, options.timeout).enabled
+        result = {
+            "changed": changed,
+            "modules": after,
+            "diff": {"before": {"modules": before.enabled}, "after": {"modules": after}},
+        }
+        lists = {"disable": changes.disable, "enable": changes.enable}
+        lines = [
+            wording.whole(result, "manager modules", action=verb, options=names)
+            for verb, names in lists.items()
+            if names
+        ]
+        return Declared(result, *lines)
 
     documentation = """
 short_description: Enable and disable Ceph manager modules
@@ -48,23 +86,6 @@ attributes:
   platform:
     platforms: debian
     support: full
-options:
-  config:
-    description: Manager modules. Required unless O(state=gathered).
-    suboptions:
-      name:
-        description: Name of the manager module.
-      enabled:
-        description: Whether the manager module is enabled.
-      force:
-        description: Enable the manager module even if the active manager reports that it cannot run.
-  state:
-    description:
-      - V(merged) leaves manager modules alone that are not listed.
-      - V(overridden) disables them, including those that Ceph enables in a new cluster (C(iostat), C(nfs), C(restful)).
-      - V(gathered) changes nothing and returns the enabled manager modules as O(config) takes them.
-  timeout:
-    description: Time limit in seconds for the wait for an active manager, before and after a change.
 requirements:
   - python3-rados
 seealso:

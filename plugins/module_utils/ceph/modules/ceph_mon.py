@@ -11,18 +11,16 @@ from collections.abc import Callable
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from .. import daemons
 from ..mon import Monitor
 from ..node import CephNode
+from ..options import MonitorOptions
 
 
 class CephMon(Operation):
     module = "ceph_mon"
-    arguments = {
-        **daemons.SPEC,
-        "address": {"type": "str"},
-        "recreate": {"type": "list", "elements": "str", "default": []},
-    }
+    options = MonitorOptions
     api = True
     lock = True
 
@@ -30,7 +28,7 @@ class CephMon(Operation):
         self.connect = connect
 
     def converge(self, module: AnsibleModule) -> Result:
-        return daemons.converge(module, "monitor", Monitor, self.connect)
+        return daemons.converge(module, read_options(MonitorOptions, module.params), "monitor", Monitor, self.connect)
 
     documentation = """
 short_description: Manage the Ceph monitor of a node
@@ -45,19 +43,8 @@ notes:
   - Create the monitors of a cluster one at a time, with C(throttle=1) or C(serial=1).
 extends_documentation_fragment:
   - baremetal.proxmox.ceph_daemon
+  - baremetal.proxmox.ceph
   - ansible.builtin.action_common_attributes
-options:
-  address:
-    description:
-      - Address of the monitor. Needed only if the node has several addresses in the public network of Ceph.
-      - The address of an existing monitor cannot be changed.
-  recreate:
-    description:
-      - Names of monitors that may be removed and created anew, such as one with a damaged store.
-      - This only happens if the monitor is out of quorum, fails again when it is started, and the other monitors have quorum. Its
-        store is moved to C(/var/lib/ceph/set-aside).
-      - Check mode does not start the monitor, and predicts a recreation if its unit has failed.
-    version_added: 0.6.0
 seealso:
   - module: baremetal.proxmox.ceph_init
   - module: baremetal.proxmox.ceph_mgr

@@ -6,18 +6,19 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
-from ..osd.options import ARGUMENTS
-from ..osd.run import OsdRun, converge, local
+from ..osd.options import OsdOptions
+from ..osd.run import OsdRun, local
 
 
 class CephOsd(Operation):
     module = "ceph_osd"
-    arguments = ARGUMENTS
+    options = OsdOptions
     planned = True
     api = True
     lock = True
@@ -26,7 +27,8 @@ class CephOsd(Operation):
         self.connect = connect
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module, self.connect)
+        with contextlib.closing(self.connect(module)) as run:
+            return run.result()
 
     documentation = """
 short_description: Manage the Ceph OSDs on the disks of a node
@@ -53,91 +55,6 @@ attributes:
   platform:
     platforms: debian
     support: full
-options:
-  config:
-    description:
-      - Disks, each with its OSDs.
-    suboptions:
-      device:
-        description:
-          - Whole disk, by a persistent name such as C(/dev/disk/by-id/…) or C(/dev/disk/by-path/…).
-      db_device:
-        description:
-          - Disk for the database (DB) of the OSD. Several OSDs can share it. It must be empty or hold only DBs and WALs of this
-            Ceph cluster. It is only wiped if it belongs to a cluster in O(config[].wipe_fsids).
-          - Cannot be changed once the OSD exists.
-      db_size:
-        description: Size of the DB in GiB. The default is Ceph's C(bluestore_block_db_size), or else 10 % of the OSD.
-      wal_device:
-        description: Disk for the write-ahead log (WAL), as O(config[].db_device). By default, the WAL is stored with the DB.
-      wal_size:
-        description: Size of the WAL in GiB. The default is Ceph's C(bluestore_block_wal_size), or else 1 % of the OSD.
-      device_class:
-        description:
-          - CRUSH device class, such as V(hdd), V(ssd) or V(nvme). Detected by Ceph unless set.
-          - Also changes the class of existing OSDs.
-      encrypted:
-        description: Whether the OSD is encrypted. Cannot be changed once the OSD exists.
-      osds_per_device:
-        description: Number of OSDs on the disk. Cannot be combined with O(config[].db_device) or O(config[].wal_device).
-      crush_location:
-        description:
-          - "Location in the CRUSH tree, such as V({rack: r1}) or V({root: fast}). Bucket types that are not given stay."
-          - Types above C(host) move the node with all its OSDs. Missing buckets are created.
-          - A C(host) other than this node moves only the OSD, permanently. It can only be combined with C(root).
-      wipe:
-        description:
-          - Consent to wipe this disk, effective only together with O(allow_wipe). Without effect on an OSD of this cluster.
-      wipe_fsids:
-        description:
-          - FSIDs of other Ceph clusters whose data on the disks of this entry is given up, including its DB and WAL devices.
-          - Effective only together with O(config[].wipe) and O(allow_wipe). The FSID of this cluster is refused.
-        version_added: 0.7.0
-      replaces:
-        description:
-          - Numbers of dead OSDs of this node that the new OSD replaces. They are removed first, provided that they are down,
-            their data disks are gone, and all placement groups are active without them.
-          - Their DBs and WALs are removed from other disks. Those of other OSDs on the same disks stay.
-          - Without effect if the disk already has its OSD.
-  state:
-    description:
-      - V(present) creates missing OSDs, starts stopped ones, and sets device class and CRUSH location.
-      - V(absent) drains and removes the OSDs on the listed disks and in O(osds).
-      - V(gathered) changes nothing and returns the OSDs of the node as O(config) takes them.
-  allow_wipe:
-    description: Consent of the run to wipe the disks with O(config[].wipe=true).
-  osds:
-    description:
-      - With O(state=absent), numbers of dead OSDs of this node whose data disks are gone. Their DBs and WALs are removed from
-        other disks. Name other OSDs by their disk.
-  cleanup:
-    description:
-      - With O(state=absent), whether the disks of the removed OSDs are wiped for other uses. This also applies to a disk whose
-        OSD an interrupted run has removed already.
-      - Without it, the volumes of the OSD stay, but Proxmox overwrites the beginning of their contents.
-  force:
-    description:
-      - Numbers of OSDs to remove even if Ceph does not call it safe. Data may be lost.
-  timeout:
-    description: Time limit in seconds for OSDs to come up and in, and for other tasks on the disks of the node to finish.
-  start_failed:
-    description:
-      - Start OSDs whose systemd unit has failed, and wait for all OSDs.
-      - If V(false), only warn about them. A stopped OSD is still started, and gets a warning if it is not up within a minute.
-  take_back_from:
-    description:
-      - The name of this node, if it has been reinstalled. The OSDs on its disks start with their numbers and their data, and are
-        marked in if Ceph has marked them out by itself.
-      - Refuses an OSD that ran on another host. No disk is wiped, despite O(allow_wipe).
-    version_added: 0.6.0
-  on_mismatch:
-    description:
-      - What to do if an existing OSD lacks the encryption, DB or WAL device of its entry, which only its creation can apply.
-      - V(fail) fails after all other changes, unless O(take_back_from) is set.
-    version_added: 0.8.0
-  drain_timeout:
-    description:
-      - Time limit in seconds until Ceph calls each of the removed OSDs safe to destroy, and all placement groups are clean.
 requirements:
   - python3-rados (installed together with Ceph)
   - python3-proxmoxer

@@ -16,18 +16,16 @@ from ...core.findings import listed
 from ...core.reader import require_reader
 from ...core.wait import Deadline
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...history import recording
 from ...machine.machine import Machine, require_root
 from .. import connection, quorum
-from ..node import IDENT
+from ..options import QuorumOptions
 
 
 class CephQuorum(Operation):
     module = "ceph_quorum"
-    arguments = {
-        "without": {"type": "list", "elements": "str", "required": True},
-        "timeout": {"type": "int", "default": 120},
-    }
+    options = QuorumOptions
 
     def __init__(
         self,
@@ -41,7 +39,8 @@ class CephQuorum(Operation):
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
-        without = module.params["without"]
+        options = read_options(QuorumOptions, module.params)
+        without = options.without
         idents = quorum.local_monitors(self.machine) if connection.installed(self.machine.root) else []
         self._check_names(without, idents)
         maps, survivors = {}, []
@@ -62,7 +61,7 @@ class CephQuorum(Operation):
             recording.announce("restore the quorum of Ceph's monitors")
             copies = [survivor.remove(without) for survivor in survivors]
             for survivor in survivors:
-                survivor.wait_for_quorum(module.params["timeout"])
+                survivor.wait_for_quorum(options.timeout)
                 survivor.mark_osds_down(without)
                 survivor.finish()
         after = {ident: [name for name in names if name not in without] for ident, names in maps.items()}
@@ -71,8 +70,6 @@ class CephQuorum(Operation):
 
     def _check_names(self, without: Sequence[str], idents: Sequence[str]) -> None:
         for name in without:
-            if not IDENT.fullmatch(name):
-                raise InputError(f"without: expected letters, digits and inner hyphens, found '{name}'.")
             if name in (self.machine.hostname, *idents):
                 problem = f"without: {name} is the node on which the module runs, or its monitor."
                 raise InputError(f"{self.machine.hostname}: {problem}", hint="List only lost nodes.")
@@ -107,11 +104,6 @@ notes:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  without:
-    description: Names of the nodes that never return. Their monitors have the same names, unless you chose others.
-  timeout:
-    description: Time limit in seconds for the monitors to get quorum.
 seealso:
   - module: baremetal.proxmox.ceph_mon
 """

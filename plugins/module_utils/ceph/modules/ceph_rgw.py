@@ -8,19 +8,34 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ...core.effects import INTERRUPTS, Declared, effects_of
 from ...definitions.operation import Operation, Result
-from ..rgw import ARGUMENTS, REQUIRED_TOGETHER, converge
+from ...definitions.option import read_options
+from ...lease.lock import held
+from ...machine.machine import Machine, require_root
+from ..options import GatewayOptions
+from ..rgw import Gateway
 
 
 class CephRgw(Operation):
     module = "ceph_rgw"
-    arguments = ARGUMENTS
-    relations = {"required_together": REQUIRED_TOGETHER}
+    options = GatewayOptions
+    relations = {"required_together": [("certificate", "key")]}
     planned = True
     lock = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        require_root()
+        options, machine = read_options(GatewayOptions, module.params), Machine()
+
+        def work(*, check: bool) -> Declared:
+            gateway = Gateway(machine, options, check=check)
+            return gateway.present() if options.state == "present" else gateway.absent()
+
+        if not module.check_mode and machine.has_proxmox and INTERRUPTS in effects_of(work(check=True)):
+            with held(machine, f"change of the object gateway on {machine.hostname}", alone=True):
+                return work(check=False)
+        return work(check=module.check_mode)
 
     documentation = """
 short_description: Manage an object gateway
@@ -33,33 +48,6 @@ notes:
   - Proxmox VE does not manage gateways. This one has its own configuration file (C(/etc/ceph/rgw.conf)) and key.
   - The first gateway of a cluster creates its pools. Removing a gateway keeps them.
   - To change further settings, use M(baremetal.proxmox.ceph_config) with C(who=client.rgw).
-options:
-  name:
-    description: Name of the gateway. The default is the name of the machine.
-  state:
-    description: Whether the gateway exists on this machine.
-  ceph_key:
-    description:
-      - Key of the Ceph user C(client.rgw.NAME), as C(ceph auth get-or-create-key) prints it.
-      - Only required for a new gateway.
-  monitors:
-    description: Addresses of the monitors, as C(mon_host) in C(ceph.conf). Only required outside of the cluster.
-  port:
-    description: TCP port for HTTPS.
-  memory:
-    description: Maximum memory. The number of simultaneous transfers depends on it.
-  certificate:
-    description:
-      - Certificate in PEM format, followed by its chain.
-      - The default is the certificate of the Proxmox VE node.
-  key:
-    description: Private key of the certificate in PEM format, without a passphrase.
-  address:
-    description:
-      - IPv4 address that this gateway shares with others. Its last octet is the VRRP router ID.
-      - The machine needs its own address in the same network.
-  timeout:
-    description: Seconds to wait for the gateway.
 extends_documentation_fragment:
   - baremetal.proxmox.node
 seealso:

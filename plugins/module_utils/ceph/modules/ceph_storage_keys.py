@@ -14,14 +14,16 @@ from ...core import wording
 from ...core.errors import InputError, ProxmoxError
 from ...core.findings import listed
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.machine import Machine
 from .. import storage_keys
 from ..connection import Ceph, asking
+from ..options import StorageKeyOptions
 
 
 class CephStorageKeys(Operation):
     module = "ceph_storage_keys"
-    arguments = {"storages": {"type": "list", "elements": "str", "required": True}}
+    options = StorageKeyOptions
 
     def __init__(
         self, connect: Callable[[AnsibleModule], Ceph | None] = Ceph.from_module, machine: Machine | None = None
@@ -35,7 +37,7 @@ class CephStorageKeys(Operation):
     def _renew(self, module: AnsibleModule, ceph: Ceph | None) -> dict[str, object]:
         if ceph is None:
             return {"changed": False, "changes": []}
-        machine, names = self.machine, module.params["storages"]
+        machine, names = self.machine, read_options(StorageKeyOptions, module.params).storages
         renewable = {copy.storage for copy in storage_keys.list_copies(machine) if copy.is_renewable}
         if others := sorted(set(names) - renewable):
             problem = (
@@ -77,9 +79,6 @@ attributes:
   platform:
     platforms: debian
     support: full
-options:
-  storages:
-    description: IDs of RBD and CephFS storages without C(monhost), whose Ceph user is C(admin).
 requirements:
   - python3-rados
 seealso:

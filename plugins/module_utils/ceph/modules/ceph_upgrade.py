@@ -6,19 +6,36 @@
 
 from __future__ import annotations
 
+import contextlib
+from collections.abc import Collection
+
 from ansible.module_utils.basic import AnsibleModule
 
+from ...api.client import Client, local_session
+from ...api.connection import Api
 from ...definitions.operation import Operation, Result
-from ..upgrade.run import ARGUMENTS, converge
+from ...machine.machine import Machine, require_root
+from ...view.cluster import ClusterView
+from ..connection import Ceph
+from ..upgrade.options import CephUpgradeOptions
+from ..upgrade.run import Upgrade
+
+
+def _list_in_maintenance() -> Collection[str]:
+    with contextlib.closing(Client(local_session(), local=True)) as client:
+        return list(ClusterView(Api(client)).maintenance)
 
 
 class CephUpgrade(Operation):
     module = "ceph_upgrade"
-    arguments = ARGUMENTS
+    options = CephUpgradeOptions
     lock = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        require_root()
+        ceph = Ceph.from_module(module)
+        with ceph or contextlib.nullcontext():
+            return Upgrade(module, Machine(), ceph, _list_in_maintenance).result()
 
     documentation = """
 short_description: Run one step of a Ceph release upgrade
@@ -31,27 +48,6 @@ notes:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  release:
-    description: Ceph release to upgrade to.
-  step:
-    description:
-      - V(check) fails if the upgrade is not possible, and changes nothing.
-      - V(download) downloads the packages, and V(packages) installs them. Run both on every host.
-      - V(begin) records the upgrade in the cluster, sets C(noout), and reduces each file system to one metadata server.
-        Run it on one node.
-      - V(mon), V(mgr), V(osd), V(mds) and V(rgw) restart the daemons of this host and wait for them. See RV(turns).
-      - V(finish) sets C(require-osd-release), and restores C(noout), C(max_mds) and C(allow_standby_replay). Run it on one node.
-  hosts:
-    description:
-      - Inventory names of the hosts that take part, by their short host names.
-      - An old daemon on any other host is an error, or a warning if it is an object gateway.
-  repository_url:
-    description: URL of the repository that will be used. It is refused if it names another release.
-  accept:
-    description: Health checks that do not stop the upgrade.
-  timeout:
-    description: Time limit in seconds for each wait. Check mode does not wait.
 """
     examples = """
 - name: Check whether Ceph can be upgraded to Tentacle

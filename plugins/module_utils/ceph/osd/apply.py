@@ -23,7 +23,7 @@ from ..connection import Ceph, CephError
 from ..health import CephWait
 from ..osd_map import Osd, OsdMap
 from ..verdicts import inactive, not_drained, not_safe
-from . import steps
+from . import advice, steps
 from .activation import activate
 from .disk_safety import DiskSafety
 from .disks import Disk
@@ -276,8 +276,8 @@ class Applier:
                 )
             except ProxmoxError as error:
                 error.hint = (
-                    "The dead OSD may have the last copy of this data and was not removed. To remove it anyway, see the"
-                    " option force."
+                    "The dead OSD may have the last copy of this data and was not removed. To remove it anyway,"
+                    f" {advice.force()}."
                 )
                 raise
 

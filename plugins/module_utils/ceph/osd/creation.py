@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 from collections.abc import Collection, Iterator, Sequence
 
+from ...core import variables
 from ...definitions.mismatches import Mismatch
 from ..osd_map import Osd
 from . import crush, leftovers
@@ -208,14 +209,16 @@ class Creation(OsdPlan):
         roles = ("block", "db", "wal", None)
         if others := [one.name for one in self.safety.osds(disk, roles) if one != osd and one.up]:
             return f"That disk also holds {', '.join(others)}. Drain and remove all its OSDs with state: absent."
-        return "Remove the disk from this node, or the OSD with state: absent."
+        means = "pve_ceph_osds_remove" if variables.are_known() else "state: absent"
+        return f"Remove the disk from this node, or the OSD with {means}."
 
     def _warn_of_lost_osds(self) -> None:
+        removal = "call the module ceph_osd" if variables.are_known() else "remove it"
         for osd in self.osd_map.of_host(self.node):
             if not self.planned(osd) and self.safety.lost(osd):
                 self.warnings.append(
                     f"{osd.name} is down and its disk is missing. If a new disk replaces it, set 'replaces: [{osd.number}]' on"
-                    f" the entry of that disk; otherwise remove it with state: absent and osds: [{osd.number}]."
+                    f" the entry of that disk; otherwise {removal} with state: absent and osds: [{osd.number}]."
                 )
 
     # DB and WAL devices

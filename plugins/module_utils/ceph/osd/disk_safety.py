@@ -22,6 +22,7 @@ from ...machine.files import write
 from ...machine.machine import MARKS, Machine
 from ..daemon_states import RUNNING
 from ..osd_map import Osd, OsdMap
+from . import advice
 from .disks import GROUP, VOLUME, Disk, Disks, Label
 
 STORAGES = "/etc/pve/storage.cfg"
@@ -97,13 +98,13 @@ class DiskSafety:
         """Why a disk with contents is not wiped for a new OSD; None if it may be. C(wipe): consent of its entry."""
         others = self.other_clusters(disk)
         if found := self.prohibitions(disk, others):
-            advice = "" if self.in_use(disk) or not any(map(self.foreign, disk.labels)) else f" {by_hand(disk.path)}."
-            return f"It is never wiped: {'; '.join(found)}.{advice}"
+            remedy = "" if self.in_use(disk) or not any(map(self.foreign, disk.labels)) else f" {by_hand(disk.path)}."
+            return f"It is never wiped: {'; '.join(found)}.{remedy}"
         if not set(others) <= set(given_up):
-            return f"It belongs to another Ceph cluster. {giving_up(others)} and allow_wipe: true for the run."
+            return f"It belongs to another Ceph cluster. {giving_up(others)} and {advice.allow_wipe()}."
         if not wipe:
-            return "To wipe it, set wipe: true on this entry and allow_wipe: true for the run."
-        return None if allow_wipe else "The entry has wipe: true; to wipe it, also set allow_wipe: true for the run."
+            return f"To wipe it, set wipe: true on this entry and {advice.allow_wipe()}."
+        return None if allow_wipe else f"The entry has wipe: true; to wipe it, also {advice.allow_wipe('set')}."
 
     def prohibitions(self, disk: Disk, given_up: Collection[str] = ()) -> list[str]:
         """Why the disk is not wiped, even if the other clusters with these FSIDs are given up."""

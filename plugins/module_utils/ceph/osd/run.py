@@ -8,25 +8,26 @@ from __future__ import annotations
 
 import contextlib
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
 from ...api.client import Client
 from ...core.errors import ApiError, InputError, ProxmoxError, TaskError
 from ...core.wait import Deadline
 from ...definitions.mismatches import Mismatch, report_mismatches
+from ...definitions.option import read_options
 from ...hardware.devices import Devices
 from ...lease.lock import held
 from ...machine.machine import Machine, require_root
 from ..connection import Ceph, NotAvailable
 from ..health import CephWait
 from ..osd_map import Osd, OsdMap
-from . import leftovers, lock, options, reviving, steps
+from . import advice, leftovers, lock, options, reviving, steps
 from .creation import Creation
 from .default_sizes import DefaultSizes
 from .disk_safety import DiskSafety
 from .disks import Disk, Disks
-from .options import OsdEntry
+from .options import OsdEntry, OsdOptions
 from .steps import Configure, Create, OsdPlan, OsdStep
 
 if TYPE_CHECKING:
@@ -45,13 +46,13 @@ class OsdRun:
         self, module: RunningModule, client: Client, ceph: Ceph | None, machine: Machine, devices: Devices | None = None
     ) -> None:
         self.module = module
-        self.params = module.params
+        self.options = read_options(OsdOptions, module.params)
         self.client = client
         self.ceph = ceph
         self.machine = machine
         self.devices = devices
         self.node = client.node if client.installed else machine.hostname
-        self.reinstalled = self.params.get("take_back_from")
+        self.reinstalled = self.options.take_back_from
         self.mismatches: list[Mismatch] = []
 
     def close(self) -> None:
@@ -60,25 +61,25 @@ class OsdRun:
             self.ceph.close()
 
     def result(self) -> dict[str, Any]:
-        entries = options.entries(self.params["config"])
+        entries = options.entries(self.options.config)
         _refuse([f"{entry.where}: {finding}." for entry in entries for finding in options.problems(entry)])
         if self.ceph is None:
-            if not self.module.check_mode and self.params["state"] != "gathered":
+            if not self.module.check_mode and self.options.state != "gathered":
                 raise NotAvailable
             if self.reinstalled:
                 self.module.warn("Ceph is not running here yet. The plan assumes that it knows the OSDs on the disks.")
-            elif self.params["state"] != "gathered":
+            elif self.options.state != "gathered":
                 self.module.warn("Ceph is not running here yet. The plan assumes a new cluster without any OSD.")
-        if self.ceph is None or self.params["state"] == "gathered":
+        if self.ceph is None or self.options.state == "gathered":
             return self._main(entries)
-        deadline = Deadline(self.params["timeout"])
+        deadline = Deadline(self.options.timeout)
         with contextlib.nullcontext() if self.module.check_mode else lock.exclusive(self.machine, deadline):
             lock.settle(self.client, self.machine, deadline)
             return self._main(entries)
 
     def _main(self, entries: list[OsdEntry]) -> dict[str, Any]:
         self._read()
-        if self.params["state"] == "gathered":
+        if self.options.state == "gathered":
             # a comparison is sent without it (shipping/subjects.py)
             from .gathering import gathered
 
@@ -88,7 +89,7 @@ class OsdRun:
             return {"changed": False, "gathered": found, "osds": osds(self.safety, self.node)}
         planned, revived = self._plan(entries), []
         if self.ceph and not self.module.check_mode:
-            if not self.params["start_failed"]:
+            if not self.options.start_failed:
                 revived = reviving.revive(self._applier(self.ceph), planned, self.module.warn)
                 planned = self._awaited(planned)
             removes = any(isinstance(step, steps.Destroy) for step in planned)
@@ -104,7 +105,8 @@ class OsdRun:
             "changes": [step.summary() for step in planned],
             "diff": steps.diff(planned),
         }
-        return report_mismatches(self.module, self.mismatches, result)
+        fails = self.options.on_mismatch == "fail" and not self.reinstalled
+        return report_mismatches(self.module, self.mismatches, result, fails=fails)
 
     def _read(self) -> None:
         disks = Disks(self.machine, self.devices)
@@ -118,15 +120,15 @@ class OsdRun:
 
     def _plan(self, entries: list[OsdEntry]) -> list[OsdStep]:
         plan: OsdPlan
-        if self.params["state"] == "absent":
+        if self.options.state == "absent":
             # a comparison is only sent with it for this state (shipping/subjects.py)
             from .removal import Removal
 
-            plan = removal = Removal(self.safety, self.node, self.params["force"], cleanup=self.params["cleanup"])
-            removal.plan(entries, self.params["osds"])
+            plan = removal = Removal(self.safety, self.node, self.options.force, cleanup=self.options.cleanup)
+            removal.plan(entries, self.options.osds)
             if self.ceph and not plan.problems:
                 plan.problems += [
-                    f"The OSDs would never become safe to destroy: {reason}. To remove them anyway, see the option force."
+                    f"The OSDs would never become safe to destroy: {reason}. To remove them anyway, {advice.force()}."
                     for reason in removal.unreachable(self.ceph)
                 ]
             if self.ceph and not plan.problems and any(osd.up and osd.inside for osd in removal.draining):
@@ -151,25 +153,25 @@ class OsdRun:
         if self.reinstalled:
             from .take_back import TakeBack
 
-            plan = TakeBack(self.safety, self.reinstalled, self.params["force"], sizes)
+            plan = TakeBack(self.safety, self.reinstalled, self.options.force, sizes)
         else:
-            plan = Creation(self.safety, self.node, self.params["force"], sizes, allow_wipe=self.params["allow_wipe"])
-        plan.plan(entries, orphans, start_failed=self.params["start_failed"])
+            plan = Creation(self.safety, self.node, self.options.force, sizes, allow_wipe=self.options.allow_wipe)
+        plan.plan(entries, orphans, start_failed=self.options.start_failed)
         return plan
 
     def _awaited(self, planned: list[OsdStep]) -> list[OsdStep]:
         """The steps that have to succeed."""
-        return [step for step in planned if self.params["start_failed"] or not reviving.is_revival(step)]
+        return [step for step in planned if self.options.start_failed or not reviving.is_revival(step)]
 
     def _applier(self, ceph: Ceph) -> Applier:
         # a comparison is sent without it (shipping/subjects.py)
         from .apply import Applier
 
-        timeout, drain = float(self.params["timeout"]), float(self.params["drain_timeout"])
+        timeout, drain = float(self.options.timeout), float(self.options.drain_timeout)
         return Applier(self.client, ceph, self.safety, timeout=timeout, drain_timeout=drain)
 
     def _apply(self, ceph: Ceph, planned: list[OsdStep], entries: list[OsdEntry]) -> None:
-        timeout = float(self.params["timeout"])
+        timeout = float(self.options.timeout)
         left = planned
         for attempt in range(_ATTEMPTS):
             applier = self._applier(ceph)
@@ -188,7 +190,7 @@ class OsdRun:
         try:
             if planned:
                 self._read()
-            if self.params["state"] == "present" and self._wait(ceph, planned, entries, timeout):
+            if self.options.state == "present" and self._wait(ceph, planned, entries, timeout):
                 self._read()
                 if rest := self._rest(entries):
                     applier.apply(rest)
@@ -213,7 +215,7 @@ class OsdRun:
             # one that fails right after this run has started it is an error
             started = {step.osd.number for step in planned if isinstance(step, steps.Start)}
             awaited = [osd for osd in down if osd.number in started or not self.safety.failed(osd)]
-            if not self.params["start_failed"]:
+            if not self.options.start_failed:
                 awaited = [osd for osd in awaited if osd.number in started or osd.new]
             numbers |= {osd.number for osd in (found if entry.index in created else awaited)}
         if numbers:
@@ -278,9 +280,3 @@ def local(module: RunningModule) -> OsdRun:
     require_root()
     ceph = Ceph.from_module(module)
     return OsdRun(module, Client.local(reads=module.check_mode), ceph, Machine())
-
-
-def converge(module: RunningModule, connect: Callable[[Any], OsdRun] = local) -> dict[str, Any]:
-    """The module C(ceph_osd)."""
-    with contextlib.closing(connect(module)) as osds:
-        return osds.result()

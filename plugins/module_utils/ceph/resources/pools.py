@@ -33,10 +33,11 @@ from ...definitions.kinds import BOOL, INT, NUMBER, STR, Kind, properties
 from ...definitions.resource import Field, Item
 from ...resources.relations.cluster_state import State
 from ...view.cluster import ClusterView
+from ..options import POOL_SIZES
 from . import autoscaler, omissions, pool_flags
 from .common import REMOVE_STORAGES, CephResource, name_taken, other_keys, other_storages
 from .crush_rules import CrushRule
-from .pool_defaults import API_SIZES, AUTOSCALER_HINTS, completed, default_sizes
+from .pool_defaults import AUTOSCALER_HINTS, completed, default_sizes
 
 _REPLICATED, _ERASURE = 1, 3
 # Of an erasure-coded pool, these apply to the metadata
@@ -250,7 +251,7 @@ class CephPool(CephResource):
             "description": f"C({name}) of new pools that do not set it. Defaults to C(osd_pool_default_{name}) in"
             f" C(ceph.conf), or else to {value}.",
         }
-        for name, value in API_SIZES.items()
+        for name, value in POOL_SIZES.items()
     } | {"remove_storages": REMOVE_STORAGES}
     # Of new pools. Empty while there is no cluster to ask.
     sizes: Mapping[str, int] = {}
@@ -393,7 +394,7 @@ class CephPool(CephResource):
         return {}
 
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
-        defaults = [f"default_{name}" for name in API_SIZES]
+        defaults = [f"default_{name}" for name in POOL_SIZES]
         given = {name: api.options[name] for name in defaults if api.options.get(name) is not None}
         refuse([Finding(name, f"expected 1 to 7, found {size}") for name, size in given.items() if not 1 <= size <= 7])
         self.sizes = default_sizes(given)
@@ -438,7 +439,7 @@ class CephPool(CephResource):
                 yield Finding(f"erasure_coding.{key}", "required, also with a profile")
         # an erasure-coded pool without a metadata pool has no size to set
         if "size" in item or coding is None or "add_storages" in item:
-            size, least = (item.get(name, self.sizes.get(name)) for name in API_SIZES)
+            size, least = (item.get(name, self.sizes.get(name)) for name in POOL_SIZES)
             if size and least and least > size:
                 yield Finding("min_size", f"{least} is more than the size of {size}")
         if item.get("add_storages") and not _STORAGE_ID.fullmatch(name):

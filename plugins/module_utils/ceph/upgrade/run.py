@@ -13,8 +13,6 @@ import contextlib
 from collections.abc import Callable, Collection, Iterator
 from typing import TYPE_CHECKING, Any
 
-from ...api.client import Client, local_session
-from ...api.connection import Api
 from ...apt import ceph_record
 from ...apt import ceph_releases as releases
 from ...apt.ceph_record import Record
@@ -23,30 +21,19 @@ from ...core.effects import Change, Declared
 from ...core.errors import InputError, Refused
 from ...core.findings import Finding, listed
 from ...core.wait import Deadline
+from ...definitions.option import read_options
 from ...lease.lock import held
-from ...machine.machine import Machine, require_root
-from ...view.cluster import ClusterView
+from ...machine.machine import Machine
 from ..connection import Ceph, NotAvailable
 from ..health import key_advice
 from .daemons import REDUNDANT_MONITORS, Restarts
 from .local import Packages, old_gateways, restart_gateway
+from .options import CephUpgradeOptions
 from .state import ORDER, Running, has_manager, obstacles, running
 
 if TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
-ARGUMENTS: dict[str, Any] = {
-    "release": {"type": "str", "required": True, "choices": releases.CHOICES},
-    "step": {
-        "type": "str",
-        "default": "check",
-        "choices": ["check", "download", "begin", "packages", *ORDER, "finish"],
-    },
-    "hosts": {"type": "dict"},
-    "repository_url": {"type": "str"},
-    "accept": {"type": "list", "elements": "str", "default": []},
-    "timeout": {"type": "int", "default": 600},
-}
 # Health checks that the upgrade itself raises. An old manager may fail to load the new modules.
 _UNFINISHED = ("OSD_UPGRADE_FINISHED", "DAEMON_OLD_VERSION")
 _MEANWHILE = (*_UNFINISHED, "OSDMAP_FLAGS", "MGR_MODULE_DEPENDENCY", "MGR_MODULE_ERROR")
@@ -56,30 +43,19 @@ _UMBRELLA = releases.NUMBERS["umbrella"]
 _BLOCKING_FLAGS = frozenset({"noup", "nodown", "norecover", "nobackfill", "pauserd", "pausewr"})
 
 
-def converge(module: AnsibleModule) -> dict[str, Any]:
-    require_root()
-    ceph = Ceph.from_module(module)
-    with ceph or contextlib.nullcontext():
-        return Upgrade(module, Machine(), ceph, _away).result()
-
-
-def _away() -> Collection[str]:
-    with contextlib.closing(Client(local_session(), local=True)) as client:
-        return list(ClusterView(Api(client)).maintenance)
-
-
 class Upgrade:
     """C(ceph) is None on a machine that has only clients or a gateway."""
 
     def __init__(
         self, module: AnsibleModule, machine: Machine, ceph: Ceph | None, away: Callable[[], Collection[str]]
     ) -> None:
-        self.module, self.params, self.machine = module, module.params, machine
-        self.release = self.params["release"]
+        self.module, self.machine = module, machine
+        self.options = read_options(CephUpgradeOptions, module.params)
+        self.release = self.options.release
         self.target = releases.NUMBERS[self.release]
         self.packages = Packages(machine, self.target)
         self.record = Record.read(machine)
-        self.accept = [*self.params["accept"], *(["BLUESTORE_BLUEFS_OVERSIZED"] if self.target >= _UMBRELLA else [])]
+        self.accept = [*self.options.accept, *(["BLUESTORE_BLUEFS_OVERSIZED"] if self.target >= _UMBRELLA else [])]
         self.changes: list[str] = []
         self._restarts = Restarts(machine, ceph, away, self._deadline) if ceph else None
         self._lock = contextlib.ExitStack()
@@ -91,7 +67,7 @@ class Upgrade:
         return self._restarts
 
     def result(self) -> dict[str, Any]:
-        step = self.params["step"]
+        step = self.options.step
         if step in ("check", "begin") and self._restarts:
             self._settle("mgr")
             self._settle("mds")
@@ -119,7 +95,7 @@ class Upgrade:
         return Declared(result, *(Change("", text) for text in self.changes))
 
     def _deadline(self) -> Deadline:
-        return Deadline(0 if self.module.check_mode else self.params["timeout"])
+        return Deadline(0 if self.module.check_mode else self.options.timeout)
 
     def _does(self, change: str) -> bool:
         """Note a change, and return whether to make it. The first one takes the lock."""
@@ -152,16 +128,16 @@ class Upgrade:
             self.cluster.settle(kind)
 
     def _reached(self, daemon: Running) -> bool:
-        return self.params["hosts"] is None or daemon.host in self.params["hosts"]
+        return self.options.hosts is None or daemon.host in self.options.hosts
 
     def _turns(self) -> list[dict[str, str]]:
         old = [(one.kind, one.host) for one in self._waiting(*ORDER) if self._reached(one)]
         if self._dropped() and not has_manager(self.cluster.ceph):
             # any host may have a gateway, and a turn only restarts an old one
-            old += [("rgw", host) for host in self.params["hosts"] or sorted({host for _kind, host in old})]
+            old += [("rgw", host) for host in self.options.hosts or sorted({host for _kind, host in old})]
         # a host with an active daemon and a standby has the later turn
         turns = reversed(dict.fromkeys(reversed(old)))
-        return [{"step": kind, "host": (self.params["hosts"] or {}).get(host, host)} for kind, host in turns]
+        return [{"step": kind, "host": (self.options.hosts or {}).get(host, host)} for kind, host in turns]
 
     def _due(self) -> bool:
         return bool(self.packages.old or self.record or self._turns() or (self._restarts and not self._required()))
@@ -181,7 +157,7 @@ class Upgrade:
         proxmox = self.machine.proxmox()["version"]
         if self.packages.old and proxmox and self.release not in releases.offered(proxmox):
             yield f"Proxmox VE {proxmox} offers {listed(releases.offered(proxmox))}, but not {self.release}"
-        if (named := releases.in_url(self.params["repository_url"])) not in (None, self.release):
+        if (named := releases.in_url(self.options.repository_url)) not in (None, self.release):
             yield f"pve_ceph_repository_url names {named} instead of {self.release}"
         if self._restarts:
             yield from obstacles(self.cluster.ceph, running(self.cluster.ceph, *ORDER), self.target)
@@ -192,7 +168,7 @@ class Upgrade:
         """In check mode, the earlier steps have not happened."""
         if self.module.check_mode:
             return
-        where = f"{self.machine.hostname}: step {self.params['step']}"
+        where = f"{self.machine.hostname}: step {self.options.step}"
         if self.packages.old:
             raise InputError(f"{where}: the packages of {self.release} have to be installed first.")
         if old := self._old(*earlier):
@@ -200,7 +176,7 @@ class Upgrade:
 
     def _begun(self) -> Record:
         if self.record is None:
-            raise InputError(f"{self.machine.hostname}: step {self.params['step']}: the step begin has to run first.")
+            raise InputError(f"{self.machine.hostname}: step {self.options.step}: the step begin has to run first.")
         return self.record
 
     def _healthy(self) -> None:
@@ -209,7 +185,7 @@ class Upgrade:
         self.cluster.waits.quorum()
         accept = [*self.accept, "OSDMAP_FLAGS", *(_MEANWHILE if self.record else _UNFINISHED)]
         # without a manager, Ceph cannot tell whether it can spare an OSD
-        if self.params["step"] not in ("osd", "mds") and self._dropped():
+        if self.options.step not in ("osd", "mds") and self._dropped():
             accept.append("MGR_DOWN")
         self.cluster.waits.health(accept, self.module.warn)
 
@@ -262,7 +238,7 @@ class Upgrade:
         ]
 
     def _daemons(self) -> None:
-        kind = self.params["step"]
+        kind = self.options.step
         own = self._own(kind)
         if not (own and self._does(f"restart {listed(own)}")):
             return

@@ -6,20 +6,34 @@
 
 from __future__ import annotations
 
+import contextlib
+from collections.abc import Callable
+
 from ansible.module_utils.basic import AnsibleModule
 
+from ...api.client import Client
+from ...api.product import BACKUP_SERVER
 from ...definitions.operation import Operation, Result
-from ...storage.converge import DATASTORE_ARGUMENTS, converge_datastores
+from ...definitions.option import as_arguments, read_options
+from ...storage.converge import set_up_disks
+from ...storage.file_systems import FileSystem
+from ..options import DatastoreDiskOptions
 
 
 class PbsDisk(Operation):
     module = "pbs_disk"
-    arguments = DATASTORE_ARGUMENTS
+    options = DatastoreDiskOptions
     planned = True
     api = True
 
+    def __init__(self, connect: Callable[..., Client] = Client.local) -> None:
+        self.connect = connect
+
     def converge(self, module: AnsibleModule) -> Result:
-        return converge_datastores(module)
+        options = read_options(DatastoreDiskOptions, module.params)
+        wanted = [FileSystem.from_config(as_arguments(item)) for item in options.config]
+        with contextlib.closing(self.connect(BACKUP_SERVER, reads=module.check_mode)) as client:
+            return set_up_disks(module, client, wanted, on_mismatch=options.on_mismatch)
 
     documentation = """
 short_description: Create file systems for datastores on Proxmox Backup Server
@@ -46,30 +60,6 @@ attributes:
   platform:
     platforms: debian
     support: full
-options:
-  config:
-    description: List of file systems.
-    suboptions:
-      name:
-        description: Name of the file system, which is mounted on C(/mnt/datastore/NAME). Also the name of a ZFS pool.
-      devices:
-        description: Disks as C(/dev/disk/by-id/…). Only ZFS supports more than one disk.
-      filesystem:
-        description: Type of the file system. V(zfs) requires a Proxmox kernel.
-      raidlevel:
-        description: RAID level of a ZFS pool. Defaults to V(single).
-      special:
-        description:
-          - Disks for the metadata of a ZFS pool, which speed up a datastore on hard disks.
-          - They must be as redundant as the data vdevs, and cannot be removed.
-        version_added: 0.7.0
-      replace_healthy:
-        description: Whether to also replace disks of a ZFS pool that have not failed.
-  on_mismatch:
-    description:
-      - What to do if an existing ZFS pool lacks the RAID level of its item, which only its creation can apply.
-      - V(fail) fails after all other changes.
-    version_added: 0.8.0
 """
     examples = """
 - name: Create a file system for a datastore

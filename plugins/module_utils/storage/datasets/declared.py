@@ -14,11 +14,6 @@ from typing import Any
 from ...core.findings import Finding, Invalid, one_line, show
 from . import properties
 
-OPTIONS = {
-    "name": {"type": "str", "required": True},
-    "properties": {"type": "dict"},
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-}
 # module/zcommon/zfs_namecheck.c
 _NAME = re.compile(r"[A-Za-z][\w.: -]*(?:/(?!\.\.?(?:/|$))[\w.: -]+)*", re.ASCII)
 _LONGEST_NAME = 255

@@ -12,8 +12,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Collection, Iterator, Mapping
-from typing import Any
+from collections.abc import Collection, Iterator
 
 from ...core import awaited
 from ...core.errors import CliError, NotInstalled, Timeout
@@ -23,36 +22,31 @@ from ...machine.commands import Command
 from ...machine.machine import Machine
 from .declared import is_within, pool_of
 from .mounting import locate_now
+from .options import BindMount, PlannedStorage
 from .planning import Plan
 from .users import GUESTS, list_host_paths
 
-STORAGE = {"storage": {"type": "str", "required": True}, "dataset": {"type": "str", "required": True}}
-BIND_MOUNT = {
-    "vmid": {"type": "int", "required": True},
-    "path": {"type": "str", "required": True},
-    "here": {"type": "bool", "default": False},
-}
 # Without a pool it only lists them. 1: there is none.
 _SCAN = Command(("zpool", "import", "-d", "/dev/disk/by-id"), ok=(0, 1))
 _HINT = "Declare the dataset in pve_storage_datasets"
 
 
 def check_storages(
-    machine: Machine, plan: Plan, storages: Collection[Mapping[str, Any]], imported_pools: Collection[str]
+    machine: Machine, plan: Plan, storages: Collection[PlannedStorage], imported_pools: Collection[str]
 ) -> Iterator[Finding]:
     """A storage that exists is left to the health checks."""
     unknown_pools = {*imported_pools} - plan.future.datasets.keys()
     defined = {one.name for one in storage_file.read_sections(machine, storage_file.STORAGES)} if storages else set()
     for storage in storages:
-        name = storage["dataset"]
-        if storage["storage"] in defined or name in plan.future.datasets or pool_of(name) in unknown_pools:
+        name = storage.dataset
+        if storage.storage in defined or name in plan.future.datasets or pool_of(name) in unknown_pools:
             continue
         if pool_of(name) not in plan.future.datasets and _may_be_importable(machine, pool_of(name)):
             continue
         problem = f"{missing('dataset', name, plan.future.datasets)} on this node"
         hint = f"{_HINT}, or restrict the storage with nodes"
         yield Finding(
-            f"storage[{storage['storage']}].pool",
+            f"storage[{storage.storage}].pool",
             problem,
             hint,
             pending=True,
@@ -71,11 +65,11 @@ def _may_be_importable(machine: Machine, pool: str) -> bool:
         return True
 
 
-def check_bind_mounts(machine: Machine, plan: Plan, mounts: Collection[Mapping[str, Any]]) -> Iterator[Finding]:
+def check_bind_mounts(machine: Machine, plan: Plan, mounts: Collection[BindMount]) -> Iterator[Finding]:
     for mount in mounts:
-        path = os.path.normpath(mount["path"])
+        path = os.path.normpath(mount.path)
         holder = plan.future.holder_of(path)
-        if holder is None or holder.place == "/" or not _is_new_here(machine, mount["vmid"], path, here=mount["here"]):
+        if holder is None or holder.place == "/" or not _is_new_here(machine, mount.vmid, path, here=mount.here):
             continue
         # mounting a dataset creates the directories that lead to it
         if any(one.is_mounted and is_within(one.place, path) for one in plan.future.datasets.values()):
@@ -87,7 +81,7 @@ def check_bind_mounts(machine: Machine, plan: Plan, mounts: Collection[Mapping[s
             name = holder.name + path.removeprefix(holder.place)
             problem = f"{path} is neither a dataset nor a directory in {holder.name}"
             yield Finding(
-                f"container[{mount['vmid']}].mounts",
+                f"container[{mount.vmid}].mounts",
                 problem,
                 _HINT,
                 pending=True,

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
-from ...core import awaited
+from ...core import awaited, variables
 from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, listed, missing
 from ...machine.machine import Machine
@@ -95,7 +95,9 @@ def _describe_missing_pool(item: Wanted, tree: Tree, expected: Expectations) -> 
         finding = item.finding("", f"cannot be compared before the pool {pool} is imported")
         return replace(finding, pending=True, awaits=awaited.phases("storage.disks", "backup_server.disks"))
     problem = missing("ZFS pool", pool, [name for name in tree.datasets if not parent_of(name)])
-    finding = item.finding("name", problem, "Import it, or declare it in pve_storage_local")
+    finding = item.finding(
+        "name", problem, f"Import it, or declare it in {variables.name('new_pools', 'pve_storage_local')}"
+    )
     return replace(finding, pending=True, absent=f"dataset {pool}", awaits=awaited.HOOKS)
 
 
@@ -207,7 +209,7 @@ def _plan_destruction(
     if reasons:
         plan.findings.append(item.finding("", f"not destroyed, because {reasons[0]}"))
     elif item.name not in may_destroy:
-        hint = f"To destroy it with its data, set allow_remove: [{item.name}]"
+        hint = f"To destroy it with its data, {variables.advise_consent('allow_remove', item.name)}"
         plan.findings.append(item.finding("", f"has state: absent, but exists ({contents})", hint))
     plan.steps.append(Destroy(item, dataset.is_mounted, bool(holds), contents))
     plan.future = plan.future.without(item.name)

@@ -15,15 +15,6 @@ from typing import Any
 from ...core.findings import Finding, Invalid, expected, one_line, show
 from .runner import format_portal
 
-OPTIONS = {
-    "target": {"type": "str", "required": True},
-    "portals": {"type": "list", "elements": "str"},
-    "username": {"type": "str"},
-    "password": {"type": "str", "no_log": True},
-    "target_username": {"type": "str"},
-    "target_password": {"type": "str", "no_log": True},
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-}
 # What open-iscsi calls each option
 CREDENTIALS = {
     "username": "username",

@@ -6,20 +6,57 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ansible.module_utils.basic import AnsibleModule
 
+from ...core import variables
+from ...core.errors import ProxmoxError
+from ...definitions.changes import judge
 from ...definitions.operation import Operation, Result
+from ...definitions.option import as_arguments, read_options
 from ...machine.machine import Machine
-from ..datasets.converge import ARGUMENTS, converge
+from .. import outcome
+from ..datasets import declared, needs
+from ..datasets.options import DatasetOptions
+from ..datasets.planning import Expectations, plan_datasets
 
 
 class NodeDatasets(Operation):
     module = "node_datasets"
-    arguments = ARGUMENTS
+    options = DatasetOptions
     planned = True
 
+    def __init__(self, machine: Machine | None = None) -> None:
+        self.machine = machine
+
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module, Machine())
+        options, machine = read_options(DatasetOptions, module.params), self.machine or Machine()
+        items, findings = declared.parse(map(as_arguments, options.config))
+        judge(module, [one.inside(variables.name("config")) for one in findings])
+        expected = Expectations(imported_pools=options.imported_pools)
+        if module.check_mode:
+            expected = Expectations(options.new_pools, options.imported_pools, options.removed_storages)
+        plan = plan_datasets(machine, items, options.allow_remove, expected)
+        findings = [one.inside(variables.name("config")) for one in plan.findings]
+        if module.check_mode:
+            findings += needs.check_storages(machine, plan, options.storages, expected.imported_pools)
+            findings += needs.check_bind_mounts(machine, plan, options.bind_mounts)
+        else:
+            # only the pools that were to be imported are pending without naming what is absent
+            findings = [replace(one, warning=True) if one.pending and not one.absent else one for one in findings]
+        judge(module, findings)
+
+        result = outcome.describe_result(plan.steps)
+        if plan.steps and not module.check_mode:
+            outcome.run_steps(machine, plan.steps)
+            for step in plan_datasets(machine, items, options.allow_remove, expected).steps:
+                (change,) = step.summary().changes
+                place = f"{variables.name('config')}[{step.item.name}]"
+                problem = f"{place}: ZFS has accepted the change, but still reports {dict(change.old)}"
+                hint = "Declare the value as 'zfs get' shows it."
+                raise ProxmoxError(problem, hint=hint, changed=True, changes=result["changes"])
+        return result
 
     documentation = """
 short_description: Manage ZFS datasets and their properties
@@ -33,43 +70,6 @@ notes:
     mapping or a guest of this host uses it.
   - Requires OpenZFS 2.2 or later.
 extends_documentation_fragment: [baremetal.proxmox.node]
-options:
-  config:
-    description: List of datasets.
-    suboptions:
-      name:
-        description: Full name, such as V(tank/media). Missing parents are created.
-      properties:
-        description:
-          - Native and user properties with the values of C(zfs set). V(null) makes the dataset inherit a property, or
-            resets it if it cannot be inherited.
-          - A dataset with C(volsize) is a volume.
-      state:
-        description: V(absent) destroys the dataset and its snapshots, if O(allow_remove) lists it.
-  allow_remove:
-    description: Names of the absent datasets that may be destroyed.
-  new_pools:
-    description: Pools that an earlier task creates. Check mode takes them as empty if they do not exist.
-  imported_pools:
-    description: Pools that an earlier task may import. While one is missing, its datasets are skipped with a warning.
-  removed_storages:
-    description: Storages that an earlier task removes. Check mode ignores them.
-  storages:
-    description: Storages of the type C(zfspool) that a later task defines. Check mode reports those without a dataset.
-    suboptions:
-      storage:
-        description: Storage ID.
-      dataset:
-        description: The storage's option C(pool).
-  bind_mounts:
-    description: Bind mounts that a later task adds. Check mode reports those whose directory is missing in a dataset.
-    suboptions:
-      vmid:
-        description: VMID of the container.
-      path:
-        description: Directory on the host.
-      here:
-        description: Whether the container is created on this host if it does not exist.
 """
     examples = """
 - name: Create datasets for media and for a database

@@ -8,18 +8,41 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ...core import variables
+from ...core.errors import NotInstalled
+from ...definitions.changes import judge, refuse
 from ...definitions.operation import Operation, Result
+from ...definitions.option import as_arguments, read_options
 from ...machine.machine import Machine
-from ..iscsi.converge import ARGUMENTS, converge
+from .. import outcome
+from ..iscsi import declared, service
+from ..iscsi.options import IscsiOptions
+from ..iscsi.planning import plan_logins
+
+# The package creates it
+_INSTALLED = "/etc/iscsi/iscsid.conf"
 
 
 class NodeIscsi(Operation):
     module = "node_iscsi"
-    arguments = ARGUMENTS
+    options = IscsiOptions
     planned = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module, Machine())
+        options, machine = read_options(IscsiOptions, module.params), Machine()
+        logins, findings = declared.parse(map(as_arguments, options.config))
+        refuse([one.inside(variables.name("config")) for one in findings])
+        plan = plan_logins(machine, logins, options.removed_storages if module.check_mode else ())
+        judge(module, [one.inside(variables.name("config")) for one in plan.findings])
+        if plan.steps and not module.check_mode:
+            if not machine.lstat(_INSTALLED):
+                raise NotInstalled(
+                    "open-iscsi is not installed on this host.", hint="Install it first (role pve_host)."
+                )
+            outcome.run_steps(machine, plan.steps)
+            if plan.has_gaps:
+                service.keep_trying(machine)
+        return {**outcome.describe_result(plan.steps), "reboot_required": plan.reboot_required}
 
     documentation = """
 short_description: Manage iSCSI logins with CHAP
@@ -34,26 +57,6 @@ notes:
   - A session whose disks are in use is never ended. It keeps its credentials until the host reboots.
   - Check mode only tests whether a portal answers, not whether it accepts the credentials.
 extends_documentation_fragment: [baremetal.proxmox.node]
-options:
-  config:
-    description: List of targets.
-    suboptions:
-      target:
-        description: Name of the target, such as V(iqn.2026-01.org.example:san).
-      portals:
-        description: IP addresses of the target, each with an optional port. Required unless the login is absent.
-      username:
-        description: CHAP user of this host. Without it, credentials that this module has not set are left alone.
-      password:
-        description: CHAP secret of this host. If omitted, the host keeps the secret that it has for that user.
-      target_username:
-        description: CHAP user with which the target has to authenticate itself (mutual CHAP).
-      target_password:
-        description: CHAP secret of the target. If omitted, the host keeps the secret that it has for that user.
-      state:
-        description: V(absent) logs out of all portals and deletes their records, unless a storage or a disk is in use.
-  removed_storages:
-    description: Storages that an earlier task removes. Check mode ignores them.
 """
     examples = """
 - name: Log in to both portals of the SAN

@@ -6,20 +6,41 @@
 
 from __future__ import annotations
 
+import contextlib
+from collections.abc import Callable
+
 from ansible.module_utils.basic import AnsibleModule
 
+from ...api.client import Client
 from ...definitions.operation import Operation, Result
-from ..converge import STORAGE_ARGUMENTS, converge_storages
+from ...definitions.option import as_arguments, read_options
+from ..converge import set_up_disks
+from ..file_systems import FileSystem
+from ..options import LocalStorageOptions
 
 
 class NodeStorage(Operation):
     module = "node_storage"
-    arguments = STORAGE_ARGUMENTS
+    options = LocalStorageOptions
     planned = True
     api = True
 
+    def __init__(self, connect: Callable[..., Client] = Client.local) -> None:
+        self.connect = connect
+
     def converge(self, module: AnsibleModule) -> Result:
-        return converge_storages(module)
+        options = read_options(LocalStorageOptions, module.params)
+        consents = as_arguments(options)
+        wanted = [FileSystem.from_config(as_arguments(item), consents) for item in options.config]
+        with contextlib.closing(self.connect(reads=module.check_mode)) as client:
+            return set_up_disks(
+                module,
+                client,
+                wanted,
+                on_mismatch=options.on_mismatch,
+                reinstalled=options.take_back_from or "",
+                pools=options.take_back_pools,
+            )
 
     documentation = """
 short_description: Create ZFS pools, volume groups and file systems on the disks of a node
@@ -39,74 +60,6 @@ notes:
   - On several nodes, run the task with C(throttle=1), because they change the same storage.
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  config:
-    description: List of pools, volume groups and file systems.
-    suboptions:
-      name:
-        description:
-          - Name of the storage, and of its ZFS pool, volume group or file system, which is mounted on C(/mnt/pve/NAME).
-          - An LVM-thin pool has the same name as its volume group.
-      devices:
-        description: Disks as C(/dev/disk/by-id/…). Only ZFS and Btrfs support more than one disk.
-      type:
-        description: What to create.
-      raidlevel:
-        description: RAID level of a ZFS pool or Btrfs, which only has the first three. Defaults to V(single).
-      vdevs:
-        description:
-          - Number of mirror or RAIDZ vdevs of a ZFS pool. O(config.devices) is split into as many equal groups, in its order.
-          - Defaults to V(1).
-      draid:
-        description: Layout of a dRAID pool.
-        suboptions:
-          data:
-            description: Number of data disks in each redundancy group.
-          spares:
-            description: Number of distributed spares.
-      log:
-        description: Log devices (SLOG) of a ZFS pool. Several are a mirror.
-      cache:
-        description: Cache devices (L2ARC) of a ZFS pool. Remove failed cache devices with C(zpool remove).
-      special:
-        description:
-          - Disks for the metadata of a ZFS pool. Several are a mirror.
-          - They cannot be removed from the pool again. If they fail, the pool is lost, so they must be as redundant as
-            O(config.devices).
-      replace_healthy:
-        description: Whether to also replace disks of a ZFS pool that have not failed.
-      ashift:
-        description: Sector size of the ZFS pool, as a power of two. Proxmox VE defaults to V(12), which means 4 KiB sectors.
-      compression:
-        description: Compression of a ZFS pool. Proxmox VE uses V(on) by default.
-  allow_import:
-    description:
-      - Names of ZFS pools to import if they are on the listed disks. Without this, such disks are refused.
-      - A pool that another host or an earlier installation has not exported also needs O(force_import).
-  force_import:
-    description:
-      - Names of ZFS pools to import even if another host has not exported them. Includes O(allow_import).
-      - If that host still uses the pool, the import destroys it.
-  allow_extend:
-    description:
-      - Names of ZFS pools that get the additional empty disks in O(config), as further disks of a mirror, as further vdevs,
-        or as a special vdev.
-      - A new vdev has the level and width of the others. Adding it cannot be undone.
-  take_back_from:
-    description:
-      - The name of this node, if it has been reinstalled. What the listed disks hold is then used again, if it has the name and
-        type of its item. ZFS pools are imported with force, thin pools are activated, and file systems get a mount unit.
-      - Refuses a pool or volume group that another host has used last, and a LUN of a SAN that does not record this name.
-      - Also imports the pools that are not in O(config), if a storage of this node uses them, and they pass the same checks.
-    version_added: 0.6.0
-  on_mismatch:
-    description:
-      - What to do if an existing ZFS pool lacks the RAID level or C(ashift) of its item, which only its creation can apply.
-      - V(fail) fails after all other changes, unless O(take_back_from) is set.
-    version_added: 0.8.0
-  take_back_pools:
-    description: Further ZFS pools to import with O(take_back_from), if they pass the same checks.
-    version_added: 0.6.0
 """
     examples = """
 - name: Create a mirror for guests

@@ -14,8 +14,10 @@ from ansible.module_utils.basic import AnsibleModule
 from ...ceph.conf import parse
 from ...core.errors import InputError
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.files import write
 from ...machine.machine import Machine
+from ..options import CephConfOptions
 from ..resources.storage import Storage
 
 # PVE/CephConfig.pm: where ceph_connect_option looks
@@ -38,21 +40,19 @@ def text(storage: str, conf: str) -> str:
 
 class StorageCephConf(Operation):
     module = "storage_ceph_conf"
-    arguments = {
-        "storage": {"type": "str", "required": True},
-        "conf": {"type": "str", "required": True, "no_log": True},
-    }
+    options = CephConfOptions
 
     def __init__(self, root: Path = Path("/")) -> None:
         self.root = root
 
     def converge(self, module: AnsibleModule) -> Result:
-        storage = str(module.params["storage"])
+        options = read_options(CephConfOptions, module.params)
+        storage = options.storage
         try:
             Storage.key.read(storage)
         except ValueError as error:
             raise InputError(f"storage: {error}.") from error
-        wanted, path = text(storage, module.params["conf"]), f"{FOLDER}/{storage}.conf"
+        wanted, path = text(storage, options.conf), f"{FOLDER}/{storage}.conf"
         changed = Machine(self.root).read(path) != wanted
         if changed and not module.check_mode:
             file = self.root / path.lstrip("/")
@@ -79,11 +79,6 @@ attributes:
   platform:
     platforms: debian
     support: full
-options:
-  storage:
-    description: Identifier of the storage.
-  conf:
-    description: Contents of the file, with sections such as C([global]).
 seealso:
   - module: baremetal.proxmox.storage
 """

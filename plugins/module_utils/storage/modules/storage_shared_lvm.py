@@ -6,20 +6,60 @@
 
 from __future__ import annotations
 
+import contextlib
+from collections.abc import Callable
+
 from ansible.module_utils.basic import AnsibleModule
 
+from ...api.client import Client
+from ...api.connection import Api
+from ...core import variables
+from ...core.errors import NotInstalled
+from ...definitions.changes import refuse
 from ...definitions.operation import Operation, Result
-from ..shared_lvm import ARGUMENTS, converge
+from ...definitions.option import as_arguments, read_options
+from ...hardware.devices import Devices
+from ...machine.machine import Machine
+from ..options import SharedStorageOptions
+from ..shared_lvm import Group, Survey, await_luns, check, create_exclusively
 
 
 class StorageSharedLvm(Operation):
     module = "storage_shared_lvm"
-    arguments = ARGUMENTS
+    options = SharedStorageOptions
     planned = True
     api = True
 
+    def __init__(
+        self,
+        connect: Callable[..., Client] = Client.local,
+        machine: Machine | None = None,
+        devices: Devices | None = None,
+    ) -> None:
+        self.connect, self.machine, self.devices = connect, machine, devices
+
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        options = read_options(SharedStorageOptions, module.params)
+        wanted = [Group.from_config(as_arguments(one)) for one in options.config]
+        refuse([one.inside(variables.name("config")) for one in check(wanted)])
+        machine = self.machine or Machine()
+        devices = self.devices or Devices(machine)
+        with contextlib.closing(self.connect(reads=module.check_mode)) as client:
+            if not client.installed and not module.check_mode:
+                raise NotInstalled(
+                    "Proxmox VE is not installed on this host.", hint="Install it first (role pve_host)."
+                )
+            api = Api(client) if client.installed else None
+            survey = Survey(api, machine, devices, early=module.check_mode)
+            if not module.check_mode:
+                await_luns(machine, [one for one in wanted if one.name not in survey.storages])
+            work, warnings = survey.plan(wanted)
+            if api and not module.check_mode:
+                work = [done for one in work for done in create_exclusively(api, machine, devices, one.group)]
+        for warning in warnings:
+            module.warn(f"{warning}.")
+        changes = [summary for one in work for summary in one.summaries()]
+        return {"changed": bool(changes), "changes": changes, "diff": {"before": [], "after": changes}}
 
     documentation = """
 short_description: Create shared LVM storage on the LUNs of a SAN
@@ -35,16 +75,6 @@ notes:
   - Only one cluster may use a volume group. The module cannot tell whether another one does.
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  config:
-    description: List of shared storages.
-    suboptions:
-      name:
-        description: Name of the storage.
-      wwid:
-        description: WWID of the LUN, as C(multipath -ll) or C(/usr/lib/udev/scsi_id -g -d /dev/sdX) shows it.
-      vgname:
-        description: Name of the volume group. Defaults to O(config[].name).
 """
     examples = """
 - name: Store guests on a LUN of the SAN

@@ -8,11 +8,15 @@ from __future__ import annotations
 
 from typing import Any
 
+from ....module_utils.ceph.options import DaemonOptions, InitOptions, ManagerModuleOptions
+from ....module_utils.ceph.osd.options import OsdDisk, OsdOptions
 from ....module_utils.core.effects import DESTROYS, Change
 from ....module_utils.core.findings import Finding
 from ....module_utils.health import ceph as ceph_health
 from ....module_utils.machine.answer import CephInfo, DaemonKind
+from ....module_utils.storage.options import CephConfOptions
 from ...hooks.phases import hooks
+from ...inventory.values import arguments
 from ...steps import mismatches, rejoining, removals
 from ...steps.context import Data, Host, node_of
 from ...steps.model import Call, Note, Phase, Problem, Unknown, Work
@@ -102,14 +106,18 @@ def install(host: Host) -> Work:
 @PHASE.step("ceph_init", once=True, delegates=True, anywhere=True)
 def init(host: Host) -> Work:
     chosen = plan(host).networks
-    networks = {name: cidr for name, cidr in (("network", chosen.public), ("cluster_network", chosen.cluster)) if cidr}
-    return administered(host, networks | host.values.pick(size="pve_ceph_size", min_size="pve_ceph_min_size"))
+    return administered(
+        host,
+        host.values.fill(
+            "pve_ceph", InitOptions, network=chosen.public or None, cluster_network=chosen.cluster or None
+        ),
+    )
 
 
 def _create(host: Host, kind: DaemonKind) -> Work:
     if host.name in plan(host).create.of(kind):
         change = Change(ceph_cluster.state(host).remedy(kind, host.name), _TITLES[kind])
-        yield Call({"timeout": host.values["pve_ceph_timeout"]}, [change])
+        yield Call(host.values.fill("pve_ceph", DaemonOptions), [change])
 
 
 @PHASE.step("ceph_mon")
@@ -130,8 +138,8 @@ def settings(host: Host) -> Work:
 
 @PHASE.step("ceph_mgr_module", once=True, delegates=True, anywhere=True, leaf=True)
 def manager_modules(host: Host) -> Work:
-    if options := host.values.pick(config="pve_ceph_mgr_modules"):
-        yield from administered(host, options)
+    if (config := host.values.get("pve_ceph_mgr_modules")) is not None:
+        yield from administered(host, host.values.fill("pve_ceph", ManagerModuleOptions, config=config))
 
 
 @PHASE.step("ceph_storage_keys", once=True, delegates=True)
@@ -142,23 +150,36 @@ def storage_keys(host: Host) -> Work:
 @PHASE.step("ceph_osd", repairs=["start"])
 def osds(host: Host) -> Work:
     if host.values["pve_ceph_osds"]:
-        options = host.values.pick(
-            config="pve_ceph_osds", allow_wipe="ceph_allow_wipe", timeout="pve_ceph_osds_timeout"
+        is_part_of_site = host.run.planning or host.run.variables.get("__pve_site")
+        options = host.values.fill(
+            "pve_ceph",
+            OsdOptions,
+            config=host.values["pve_ceph_osds"],
+            allow_wipe=host.values.get("ceph_allow_wipe", False),
+            timeout=host.values["pve_ceph_osds_timeout"],
+            # a dead disk must not hold up the later phases
+            start_failed=not is_part_of_site,
+            # a removal may be the first half of a replacement
+            on_mismatch="warn" if plan(host).remove_osds else mismatches.choose(host),
+            take_back_from=storage.take_back(host),
         )
-        # a dead disk must not hold up the later phases
-        options |= {"start_failed": False} if host.run.planning or host.run.variables.get("__pve_site") else {}
-        # a removal may be the first half of a replacement
-        options |= mismatches.WARN if plan(host).remove_osds else mismatches.choose_options(host)
-        yield Call(options | storage.take_back(host), comparison={"new": plan(host).new})
+        yield Call(options, comparison={"new": plan(host).new})
 
 
 @PHASE.step("ceph_osd")
 def osd_removal(host: Host) -> Work:
     """After the new OSDs, which take over the data."""
     if devices := plan(host).remove_osds.get(host.name):
-        config = [{"device": device} for device in devices]
-        limits = host.values.pick(timeout="pve_ceph_osds_timeout", drain_timeout="pve_ceph_drain_timeout")
-        yield Call({"config": config, "state": "absent", "cleanup": True, **limits})
+        options = host.values.fill(
+            "pve_ceph",
+            OsdOptions,
+            config=[arguments(OsdDisk, device=device) for device in devices],
+            state="absent",
+            cleanup=True,
+            timeout=host.values["pve_ceph_osds_timeout"],
+            drain_timeout=host.values["pve_ceph_drain_timeout"],
+        )
+        yield Call(options)
 
 
 @PHASE.step("ceph_mds")
@@ -198,7 +219,7 @@ def data_removal(host: Host) -> Work:
 def _remove(host: Host, kind: str) -> Work:
     if host.name in plan(host).remove.of(kind):
         yield Call(
-            {"state": "absent", "timeout": host.values["pve_ceph_timeout"]},
+            host.values.fill("pve_ceph", DaemonOptions, state="absent"),
             [Change("remove", _TITLES[kind], (DESTROYS,))],
         )
 
@@ -286,5 +307,9 @@ def conf(host: Host) -> Work:
     """After Proxmox VE has written the key."""
     for one in (one for one in host.values["pve_ceph_external"] if one.get("conf") is not None):
         subject = f"the ceph.conf of {one['storage']}"
-        call = Call({"storage": one["storage"], "conf": one["conf"]}, [Change("change", subject)], item=one["storage"])
+        call = Call(
+            arguments(CephConfOptions, storage=one["storage"], conf=one["conf"]),
+            [Change("change", subject)],
+            item=one["storage"],
+        )
         yield Unknown(subject) if host.run.planning else call

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+from ....module_utils.ceph.options import GatewayOptions
+from ...inventory.values import arguments
 from ...steps import removals
 from ...steps.context import Host
 from ...steps.model import Call, Phase, Problem, Unknown, Work
@@ -45,6 +47,10 @@ def monitors(host: Host) -> Work:
         yield from (Call({"argv": ["ceph-conf", "--lookup", "mon_host"]}, item=name) for name in _outside(host))
 
 
+def _printed(host: Host, step: str) -> str | None:
+    return None if host.run.planning else host.answer(step).get("stdout") or None
+
+
 def _owners(host: Host) -> list[str]:
     """The gateways so far that have the shared address."""
     last = host.result(_STATE)
@@ -53,15 +59,11 @@ def _owners(host: Host) -> list[str]:
 
 @PHASE.step("ceph_rgw", once=True, delegates=True)
 def gateway(host: Host) -> Work:
-    names = {name: f"pve_ceph_rgw_{name}" for name in ("port", "memory", "certificate", "key", "address")}
-    options = host.values.pick(timeout="pve_ceph_timeout", **names)
-    for option, step in () if host.run.planning else (("ceph_key", "gateways.key"), ("monitors", "gateways.monitors")):
-        options |= {option: text} if (text := host.answer(step).get("stdout")) else {}
+    ceph_key, monitors = _printed(host, "gateways.key"), _printed(host, "gateways.monitors")
     yield from (Unknown(f"the object gateway on {name}") for name in satellites(host))
     for number, (name, daemon) in enumerate(plan(host).gateways.items()):
-        yield Call(
-            {"name": daemon, **options}, on=name, returns={"gateway": name, "owners": _owners(host) if number else []}
-        )
+        options = host.values.fill("pve_ceph", GatewayOptions, name=daemon, ceph_key=ceph_key, monitors=monitors)
+        yield Call(options, on=name, returns={"gateway": name, "owners": _owners(host) if number else []})
 
 
 @PHASE.step(reads=True)
@@ -82,7 +84,7 @@ def buckets(host: Host) -> Work:
 
 @PHASE.step("ceph_rgw", once=True, delegates=True, after=["gateways.gateway"])
 def removal(host: Host) -> Work:
-    return (Call({"state": "absent"}, on=name) for name in plan(host).remove.rgw)
+    return (Call(arguments(GatewayOptions, state="absent"), on=name) for name in plan(host).remove.rgw)
 
 
 @PHASE.step("ansible.builtin.command", part_of="gateways.removal", checkable=False)

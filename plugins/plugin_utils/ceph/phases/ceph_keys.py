@@ -8,8 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....module_utils.ceph.options import StorageKeyOptions
 from ....module_utils.core.effects import Change
 from ...common.switches import read_switch
+from ...inventory.values import arguments
 from ...steps.context import Host
 from ...steps.model import Call, Note, Work
 from ..status import first_answer
@@ -41,4 +43,4 @@ def renewals(host: Host) -> Work:
             )
     if names and (first := plan(host).first):
         changes = [Change("renew", f"the Ceph key of storage {name}") for name in names]
-        yield Call({"storages": names}, changes, on=first)
+        yield Call(arguments(StorageKeyOptions, storages=names), changes, on=first)

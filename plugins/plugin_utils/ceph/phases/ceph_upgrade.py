@@ -6,7 +6,11 @@
 
 from __future__ import annotations
 
+from typing import get_args
+
 from ....module_utils.apt import ceph_releases
+from ....module_utils.ceph.upgrade.options import CephUpgradeOptions, Stage
+from ...inventory.values import arguments
 from ...steps import gate
 from ...steps.context import Data, Host
 from ...steps.model import Call, Phase, Problem, Work
@@ -21,12 +25,17 @@ def _answering(host: Host) -> list[str]:
     return [name for name in host.run.play if nodes(host)[name]["ceph"]["answers"]]
 
 
-def _call(host: Host, **options: object) -> Call:
-    given = host.values.pick(
-        release="pve_ceph_release", accept="pve_ceph_health_accept", timeout="pve_ceph_health_timeout"
+def _options(host: Host, step: Stage, repository_url: str | None = None) -> Data:
+    options: Data = arguments(
+        CephUpgradeOptions,
+        release=host.values.get("pve_ceph_release", ""),
+        step=step,
+        hosts={node["hostname"]: name for name, node in nodes(host).items()},
+        repository_url=repository_url,
+        accept=host.values["pve_ceph_health_accept"],
+        timeout=host.values["pve_ceph_health_timeout"],
     )
-    names = {node["hostname"]: name for name, node in nodes(host).items()}
-    return Call({**given, "hosts": names, **options}, item=options.get("step"))
+    return options
 
 
 @PHASE.decision
@@ -68,7 +77,8 @@ def check(host: Host) -> Work:
 @PHASE.step("ceph_upgrade", reads=True)
 def survey(host: Host) -> Work:
     manual = ceph_cluster.component(host) == "manual"
-    yield _call(host, **({} if manual else {"repository_url": ceph_cluster.url(host, host.values["pve_ceph_release"])}))
+    url = None if manual else ceph_cluster.url(host, host.values["pve_ceph_release"])
+    yield Call(_options(host, "check", url))
 
 
 @PHASE.step("apt_repositories")
@@ -84,10 +94,7 @@ def gateway_repository(host: Host) -> Work:
 
 @PHASE.step("ceph_upgrade")
 def stage(host: Host) -> Work:
-    return (
-        _call(host, step=name)
-        for name in ("download", "begin", "packages", "mon", "mgr", "osd", "mds", "rgw", "finish")
-    )
+    return (Call(_options(host, step), item=step) for step in get_args(Stage) if step != "check")
 
 
 @PHASE.step("cluster_gate")

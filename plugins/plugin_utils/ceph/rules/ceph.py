@@ -12,10 +12,12 @@ from dataclasses import replace
 from typing import Any
 
 from ....module_utils.apt import ceph_kernel
+from ....module_utils.ceph.options import POOL_SIZES
 from ....module_utils.ceph.osd import options
 from ....module_utils.ceph.resources.flags import KNOWN as FLAGS
 from ....module_utils.ceph.resources.pools import CODING
 from ....module_utils.core.findings import Finding, did_you_mean
+from ....module_utils.definitions.option import read_options
 from ....module_utils.host.options import KERNEL
 from ...common import ip
 from ...common.findings import Place, listed, missing_reference
@@ -48,9 +50,7 @@ _STABLE_MEANING = "a stable path (/dev/disk/by-id/… or /dev/disk/by-path/…)"
 _DEVICES = ("device", "db_device", "wal_device")
 # By failure domain
 _HOMES = {"host": "hosts with OSDs", "osd": "OSDs"}
-# Defaults of Proxmox: PVE/Ceph/Tools.pm and PVE/API2/Ceph.pm
-_SIZE = 3
-_MIN_SIZE = 2
+# The default of Proxmox
 _CRUSH_RULE = "replicated_rule"
 # A health check of Ceph
 _NO_STANDBY = "MDS_INSUFFICIENT_STANDBY"
@@ -167,8 +167,8 @@ def osds(inventory: Inventory) -> Iterator[Finding]:
                 yield place.inside("wipe").finding(
                     "ignored without -e ceph_allow_wipe=true", "Remove it once the disk is wiped", warning=True
                 )
-        entries = list(host.items(OSDS))
-        for (place, _osd), entry in zip(entries, options.entries([osd for _place, osd in entries]), strict=True):
+        for place, osd in host.items(OSDS):
+            (entry,) = options.entries([read_options(options.OsdDisk, osd)])
             yield from (replace(finding.inside(place.path), host=host.name) for finding in options.problems(entry))
         for place, osd in host.items(OSDS):
             for key in _DEVICES[1:]:
@@ -256,7 +256,7 @@ def _coded(place: Place, pool: Mapping[str, Any], host: Host, homes: Mapping[str
 
 def _replicated(place: Place, pool: Mapping[str, Any], host: Host, homes: Mapping[str, int]) -> Iterator[Finding]:
     domain = _domain(pool.get("crush_rule"), host)
-    size = pool.get("size", host.get("pve_ceph_size", _SIZE))
+    size = pool.get("size", host.get("pve_ceph_size", POOL_SIZES["size"]))
     if not isinstance(size, int):
         return
     if size == 1:
@@ -280,11 +280,11 @@ def pool_sizes(inventory: Inventory) -> Iterator[Finding]:
     """A pool's own size or minimum fits the default for the other."""
     for host in inventory:
         for place, pool in _named(host, POOLS):
-            size = pool.get("size", host.get("pve_ceph_size", _SIZE))
-            least = pool.get("min_size", host.get("pve_ceph_min_size", _MIN_SIZE))
+            size = pool.get("size", host.get("pve_ceph_size", POOL_SIZES["size"]))
+            least = pool.get("min_size", host.get("pve_ceph_min_size", POOL_SIZES["min_size"]))
             if isinstance(size, int) and isinstance(least, int) and least > size:
                 # the default does not apply to an existing pool
-                warning = "min_size" not in pool and pool.get("size", _SIZE) >= _MIN_SIZE
+                warning = "min_size" not in pool and pool.get("size", POOL_SIZES["size"]) >= POOL_SIZES["min_size"]
                 yield place.inside("min_size").finding(
                     f"{least} is more than the pool's size of {size}", warning=warning
                 )
@@ -336,9 +336,7 @@ def gateways(inventory: Inventory) -> Iterator[Finding]:
         address = host.get("pve_ceph_rgw_address")
         place = host.place("pve_ceph_rgw_address")
         found = ip.address(address) if address else None
-        if address and (found is None or found.version != 4):
-            yield place.wrong("an IPv4 address without a prefix", address)
-        elif found and int(found) % 256 == 0:
+        if found and found.version == 4 and int(found) % 256 == 0:
             yield place.finding("the last octet is the VRRP router ID, which cannot be 0")
 
 

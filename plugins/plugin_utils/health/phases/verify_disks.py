@@ -6,19 +6,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
+from ....module_utils.ceph.osd.options import OsdOptions
 from ....module_utils.definitions.mismatches import Mismatch
 from ....module_utils.health.check import typed
 from ....module_utils.health.table import Examination
-from ...steps import mismatches
+from ....module_utils.pbs.options import DatastoreDiskOptions
+from ....module_utils.storage.options import LocalStorageOptions
 from ...steps.context import Data, Host
 from ...steps.model import Call
 from ...steps.recovering import is_recovering
 from . import verify_servers
 
-_OF_NODE = {"node_storage": "pve_storage_local", "ceph_osd": "pve_ceph_osds"}
-_OF_SERVER = {"pbs_disk": "pbs_server_disks"}
+_OF_NODE = {"node_storage": ("pve_storage_local", LocalStorageOptions), "ceph_osd": ("pve_ceph_osds", OsdOptions)}
+_OF_SERVER = {"pbs_disk": ("pbs_server_disks", DatastoreDiskOptions)}
 _FIXED = ("raidlevel", "ashift", "encrypted", "db_device", "wal_device", "osds_per_device")
 _RESULTS_OF_SITE = ("__pve_compared", "__pve_storage_disks", "__pve_ceph_osds", "__pve_backup_server_disks")
 
@@ -28,11 +30,11 @@ def _may_mismatch(item: Data) -> bool:
     return is_mounted or any(map(item.get, _FIXED))
 
 
-def _select_modules(host: Host, variables: dict[str, str]) -> Data:
+def _select_modules(host: Host, variables: Mapping[str, tuple[str, Callable[..., object]]]) -> Data:
     modules = {}
-    for module, variable in variables.items():
+    for module, (variable, kind) in variables.items():
         if items := [item for item in host.values.get(variable, ()) if _may_mismatch(item)]:
-            modules[module] = {"config": items, **mismatches.WARN}
+            modules[module] = Call(host.values.fill(variable, kind, config=items, on_mismatch="warn")).with_variables
     return modules
 
 

@@ -11,6 +11,8 @@ from collections.abc import Sequence
 
 from ....module_utils.core.effects import Change
 from ....module_utils.interfaces import networking
+from ....module_utils.pbs.options import DatastoreDiskOptions
+from ....module_utils.storage.datasets.options import DatasetOptions
 from ...alerts.phases import alerts
 from ...apt import debian
 from ...apt.debian import PBS
@@ -219,15 +221,17 @@ def services(host: Host) -> Work:
 @PHASE.step("pbs_disk")
 def disks(host: Host) -> Work:
     if config := host.values["pbs_server_disks"]:
-        yield Call({"config": config, **mismatches.choose_options(host)})
+        yield Call(
+            host.values.fill("pbs_server", DatastoreDiskOptions, config=config, on_mismatch=mismatches.choose(host))
+        )
 
 
 @PHASE.step("node_datasets")
 def datasets(host: Host) -> Work:
     """In check mode, the step for the disks has neither created nor taken over its pools."""
     if config := host.values["pbs_server_datasets"]:
-        pools = {"new_pools": _list_pools(host)} if host.run.check_mode else {}
-        yield Call({"config": config, "allow_remove": host.values["pbs_server_datasets_remove"], **pools})
+        pools = _list_pools(host) if host.run.check_mode else []
+        yield Call(host.values.fill("pbs_server", DatasetOptions, config=config, new_pools=pools))
 
 
 def _entry(mount: Data) -> list[str]:

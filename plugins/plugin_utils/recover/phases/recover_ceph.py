@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from ....module_utils.ceph.options import MonitorOptions, QuorumOptions
 from ....module_utils.core.findings import listed
 from ...steps import rejoining
 from ...steps.context import Host
@@ -18,7 +19,9 @@ def ceph_quorum(host: Host) -> Work:
     """On all survivors at once. The inventory may not describe their Ceph."""
     without = recover.node_names(host, "pve_recover_remove")
     if without and host.node and host.name not in recover.named(host):
-        yield Call({"without": without, "timeout": host.values["pve_ceph_timeout"]})
+        yield Call(
+            host.values.fill("pve_recover", QuorumOptions, without=without, timeout=host.values["pve_ceph_timeout"])
+        )
 
 
 @recover.PHASE.step("ceph_mon")
@@ -26,7 +29,7 @@ def ceph_monitor(host: Host) -> Work:
     """The phase ceph has created that of a reinstalled node."""
     is_online = recover.situations(host).get(host.name) == recover.BACK and not rejoining.is_rejoining(host)
     if is_online and host.name in host.values["pve_ceph_mons"]:
-        yield Call({"recreate": [host.values["pve_host_name"]], "timeout": host.values["pve_ceph_timeout"]})
+        yield Call(host.values.fill("pve_ceph", MonitorOptions, recreate=[host.values["pve_host_name"]]))
 
 
 @recover.PHASE.step("ceph_quorum", reads=True)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 
+from ....module_utils.ceph.options import POOL_SIZES
 from ....module_utils.core.findings import Finding
 from ...ceph.rules.ceph import DEGRADED, WAIVER
 from ...cluster import inventory_edits
@@ -73,5 +74,5 @@ def _list_waivers(host: Host, hosts: Collection[str], *, has_short_pool: bool) -
         return
     left = len(with_osds.difference(hosts))
     missing = [check for check in DEGRADED if check not in values["pve_ceph_health_accept"]]
-    if missing and (has_short_pool or left < values.get("pve_ceph_size", 3)):
+    if missing and (has_short_pool or left < values.get("pve_ceph_size", POOL_SIZES["size"])):
         yield f"pve_ceph_health_accept: add {' and '.join(missing)}, until another node has OSDs. Keep the sizes of the pools"

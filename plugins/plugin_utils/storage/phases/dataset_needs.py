@@ -8,31 +8,34 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterator
+from typing import Any
 
 from ....module_utils.core.findings import Invalid
 from ....module_utils.core.parsers import read_bool, read_list
 from ....module_utils.guests.options.container_devices import MOUNT
 from ....module_utils.storage.datasets.declared import is_within
+from ....module_utils.storage.datasets.options import BindMount, PlannedStorage
 from ....module_utils.storage.resources.storage import Storage
 from ...guests.phases import guest
+from ...inventory.values import arguments
 from ...steps import selection
 from ...steps.context import Data, Host
 
 
-def list_needs(host: Host) -> Data:
-    """Return only the options that are not empty. The node finds out which storages and mounts are new."""
+def list_needs(host: Host) -> tuple[list[Any], list[Any]]:
+    """Return C(storages) and C(bind_mounts). The node finds out which storages and mounts are new."""
     storages = list(_list_storages(host))
     on_datasets = []
     for storage in storages:
         if storage.get("type") == "zfspool" and storage.get("pool"):
-            on_datasets.append({"storage": storage["storage"], "dataset": storage["pool"]})
+            on_datasets.append(arguments(PlannedStorage, storage=storage["storage"], dataset=storage["pool"]))
     # a storage creates its directories
     directories = [str(storage["path"]) for storage in storages if storage.get("path")]
     mounts = []
     for mount in _list_bind_mounts(host):
         if not any(is_within(mount["path"], one) or is_within(one, mount["path"]) for one in directories):
             mounts.append(mount)
-    return {option: items for option, items in (("storages", on_datasets), ("bind_mounts", mounts)) if items}
+    return on_datasets, mounts
 
 
 def _list_storages(host: Host) -> Iterator[Data]:
@@ -58,4 +61,4 @@ def _list_bind_mounts(host: Host) -> Iterator[Data]:
             with contextlib.suppress(Invalid):
                 source = str(MOUNT.read(mount).get("source", "")) if mount else ""
                 if source.startswith("/") and not is_within(source, "/dev"):
-                    yield {"vmid": container["vmid"], "path": source, "here": is_here}
+                    yield arguments(BindMount, vmid=container["vmid"], path=source, here=is_here)

@@ -7,8 +7,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Any, Literal
 
-from ....module_utils.storage.file_systems import CONSENTS
+from ....module_utils.storage.datasets.options import DatasetOptions
+from ....module_utils.storage.iscsi.options import IscsiOptions
+from ....module_utils.storage.options import LocalStorageOptions, SharedStorageOptions
 from ....module_utils.storage.resources.storage import Storage
 from ...steps import mismatches, rejoining
 from ...steps.context import Data, Host
@@ -43,12 +46,12 @@ def defined_elsewhere(host: Host) -> Iterator[str]:
         yield from (one["storage"] for one in values.get(variable, ()) if one.get("storage"))
 
 
-def take_back(host: Host) -> dict[str, str]:
-    """The option of node_storage and ceph_osd for a reinstalled node."""
-    return {"take_back_from": host.values["pve_host_name"]} if rejoining.is_rejoining(host) else {}
+def take_back(host: Host) -> str | None:
+    """Return C(take_back_from) of node_storage and ceph_osd."""
+    return host.values["pve_host_name"] if rejoining.is_rejoining(host) else None
 
 
-def _with_state(host: Host, variable: str, *, absent: bool) -> list[Data]:
+def _with_state(host: Host, variable: str, *, absent: bool) -> list[Any]:
     return [one for one in host.values[variable] if (one.get("state") == "absent") == absent]
 
 
@@ -62,23 +65,28 @@ def _pools_to_take_back(host: Host) -> list[str]:
 @PHASE.step("node_iscsi")
 def logins(host: Host) -> Work:
     if config := _with_state(host, "pve_storage_iscsi_logins", absent=False):
-        yield Call({"config": config}, comparison={"reboots": False})
+        yield Call(host.values.fill("pve_storage", IscsiOptions, config=config), comparison={"reboots": False})
 
 
 @PHASE.step("node_storage", reads=True)
 def survey(host: Host) -> Work:
     """In check mode."""
-    return _ask_for_disks(host, mismatches.WARN)
+    return _ask_for_disks(host, "warn")
 
 
-def _ask_for_disks(host: Host, on_mismatch: Data) -> Work:
-    options = {name: pools for name in CONSENTS if (pools := host.values[f"pve_storage_{name}"])}
-    options |= take_back(host)
-    if pools := _pools_to_take_back(host):
-        options["take_back_pools"] = pools
+def _ask_for_disks(host: Host, on_mismatch: Literal["fail", "warn"]) -> Work:
+    config, reinstalled = host.values["pve_storage_local"], take_back(host)
     # a reinstalled node may have pools that only the cluster knows
-    if host.values["pve_storage_local"] or "take_back_from" in options:
-        yield Call({"config": host.values["pve_storage_local"], **options, **on_mismatch})
+    if config or reinstalled:
+        options = host.values.fill(
+            "pve_storage",
+            LocalStorageOptions,
+            config=config,
+            take_back_from=reinstalled,
+            take_back_pools=_pools_to_take_back(host),
+            on_mismatch=on_mismatch,
+        )
+        yield Call(options)
 
 
 @PHASE.step(reads=True)
@@ -94,13 +102,13 @@ def luns(host: Host) -> Work:
 
 @PHASE.step("node_storage")
 def disks(host: Host) -> Work:
-    surveyed, on_mismatch = host.result(_DISKS), mismatches.choose_options(host)
-    has_to_fail = surveyed.get("mismatches") and not on_mismatch
+    surveyed, on_mismatch = host.result(_DISKS), mismatches.choose(host)
+    has_to_fail = surveyed.get("mismatches") and on_mismatch == "fail"
     if host.run.planning or surveyed.get("changes") or has_to_fail:
         yield from _ask_for_disks(host, on_mismatch)
 
 
-def _with_compression(host: Host, datasets: list[Data]) -> list[Data]:
+def _with_compression(host: Host, datasets: list[Data]) -> list[Any]:
     """The API only sets that of a new pool. An item for the pool's own dataset decides if it has the property."""
     found = list(datasets)
     for pool in host.values["pve_storage_local"]:
@@ -119,20 +127,32 @@ def _with_compression(host: Host, datasets: list[Data]) -> list[Data]:
 def datasets(host: Host) -> Work:
     """For plan.yml, it also looks for the datasets of new storages and bind mounts."""
     config = _with_compression(host, _with_state(host, "pve_storage_datasets", absent=False))
-    needs = dataset_needs.list_needs(host) if host.run.variables.get("__pve_planning") else {}
-    if config or needs:
-        yield Call({"config": config, **needs, **_expected_pools(host)})
+    storages, mounts = dataset_needs.list_needs(host) if host.run.variables.get("__pve_planning") else ([], [])
+    if config or storages or mounts:
+        options = host.values.fill(
+            "pve_storage",
+            DatasetOptions,
+            config=config,
+            new_pools=_new_pools(host),
+            imported_pools=_imported_pools(host),
+            storages=storages,
+            bind_mounts=mounts,
+        )
+        yield Call(options)
 
 
-def _expected_pools(host: Host) -> Data:
+def _new_pools(host: Host) -> list[str]:
     """In check mode, the step for the disks has neither created nor imported its pools."""
+    local = host.values["pve_storage_local"] if host.run.check_mode else ()
+    return [one["name"] for one in local if one["type"] == "zfs"]
+
+
+def _imported_pools(host: Host) -> list[str]:
     taken_back = _pools_to_take_back(host)
     if not host.run.check_mode:
         # a lost pool must not keep the guests on other storages from coming back
-        return {"imported_pools": taken_back} if taken_back and _is_before_guests(host) else {}
-    pools = [one["name"] for one in host.values["pve_storage_local"] if one["type"] == "zfs"]
-    imported = {*host.values["pve_storage_allow_import"], *host.values["pve_storage_force_import"], *taken_back}
-    return {"new_pools": pools, "imported_pools": sorted(imported)}
+        return taken_back if _is_before_guests(host) else []
+    return sorted({*host.values["pve_storage_allow_import"], *host.values["pve_storage_force_import"], *taken_back})
 
 
 @PHASE.step("resources", once=True, part_of="storage.shared", checkable=False)
@@ -151,17 +171,17 @@ def targets(host: Host) -> Work:
 @PHASE.step("storage_shared_lvm", once=True)
 def shared(host: Host) -> Work:
     if config := host.values["pve_storage_shared"]:
-        yield Call({"config": config})
+        yield Call(host.values.fill("pve_storage", SharedStorageOptions, config=config))
 
 
-def _removed_storages(host: Host) -> Data:
+def _removed_storages(host: Host) -> list[str]:
     """In check mode, they still exist."""
     if not host.run.check_mode:
-        return {}
+        return []
     removed = host.values.absent(Storage.variable)
     if host.values["pve_storage_state"] == "deleted":
         removed += host.values.get(Storage.variable, ())
-    return {"removed_storages": [Storage().canonical(one).get("storage") for one in removed]}
+    return [Storage().canonical(one).get("storage", "") for one in removed]
 
 
 def _is_before_guests(host: Host) -> bool:
@@ -174,8 +194,9 @@ def absent_datasets(host: Host) -> Work:
     """After the storages and guests that the same run removes."""
     config = _with_state(host, "pve_storage_datasets", absent=True)
     if config and not _is_before_guests(host):
-        allowed = host.values["pve_storage_datasets_remove"]
-        yield Call({"config": config, "allow_remove": allowed, **_removed_storages(host)})
+        yield Call(
+            host.values.fill("pve_storage", DatasetOptions, config=config, removed_storages=_removed_storages(host))
+        )
 
 
 @PHASE.step("node_iscsi", leaf=True)
@@ -183,4 +204,6 @@ def absent_logins(host: Host) -> Work:
     """After the storages, because Proxmox VE logs in again as long as one uses the target."""
     config = _with_state(host, "pve_storage_iscsi_logins", absent=True)
     if config and not _is_before_guests(host):
-        yield Call({"config": config, **_removed_storages(host)})
+        yield Call(
+            host.values.fill("pve_storage", IscsiOptions, config=config, removed_storages=_removed_storages(host))
+        )

@@ -10,7 +10,7 @@ import os
 import time
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import mgr_modules
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules import ceph_mgr_module
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mgr_module import CephMgrModule
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mon import CephMon
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
@@ -82,7 +82,7 @@ def test_a_gateway_is_not_restarted(node, monkeypatch):
 
 
 def test_the_manager_is_not_restarted(tmp_path, monkeypatch):
-    monkeypatch.setattr(mgr_modules, "Machine", lambda: Machine(tmp_path))
+    monkeypatch.setattr(ceph_mgr_module, "Machine", lambda: Machine(tmp_path))
     obstruct(Machine(tmp_path), HELD)
     given = {"config": [{"name": "nfs", "enabled": False}]}
     assert HELD in managers.run(monkeypatch, CephMgrModule, managers.modular("nfs"), given)["msg"]

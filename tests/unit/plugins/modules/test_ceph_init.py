@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import init
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules import ceph_init
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_init import CephInit
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import FSID, World
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
@@ -50,7 +50,7 @@ def made(world: World, extra: str = "", *, link: bool = True) -> None:
 
 
 def run(world: World, arguments: dict[str, Any] | None = None, *, check: bool = False) -> dict[str, Any]:
-    world.monkeypatch.setattr(init, "Machine", lambda: world.machine)
+    world.monkeypatch.setattr(ceph_init, "Machine", lambda: world.machine)
     given = {**(WANTED if arguments is None else arguments), "_ansible_check_mode": check}
     return run_module(
         world.monkeypatch, lambda _connect: CephInit(lambda: FakeClient(world.api, timeout=5.0)).run(), given

@@ -13,6 +13,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mds import CephMds
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mgr import CephMgr
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.node import CephNode
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import variables
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import World
 
@@ -206,7 +207,9 @@ def test_removal_of_the_last(world: World, kind: str) -> None:
     whole(world, kind, "pve1", ranks=1)
     removes(world, kind, ranks=0)
     result = world.run(MODULES[kind], {"state": "absent"})
-    assert "expected at least 1 other, found 0 (none). Create another one first" in result["msg"]
+    assert "expected at least 1 other, found 0 (none). Create another one first, or set allow_last." in result["msg"]
+    from_step = {"state": "absent", variables.KEY: {"timeout": "pve_ceph_timeout"}}
+    assert world.run(MODULES[kind], from_step)["msg"].endswith("Create another one first.")
     assert world.quiet()
     assert world.run(MODULES[kind], {"state": "absent", "allow_last": True})["changed"] is True
 

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import variables
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.osd_world import (
     FSID,
     OTHER,
@@ -412,3 +413,10 @@ def test_a_copy_of_an_osd(world: OsdWorld, state: str) -> None:
     assert len(result["problems"]) == 2
     assert f"config[1] ({B}): osd.3 is on {A} and {B}" in result["problems"][1]
     assert world.writes == []
+
+
+def test_a_step_is_told_of_the_variable_for_wiping(world: OsdWorld, tmp_path: Path) -> None:
+    WIPEABLE[0][0](world, tmp_path)
+    from_step = {variables.KEY: {"config": "pve_ceph_osds"}}
+    result = world.run({"device": A, "wipe": True}, **from_step)
+    assert "to wipe it, also run with -e ceph_allow_wipe=true." in result["msg"]

@@ -182,7 +182,7 @@ def test_node_without_a_monitor(world, path):
 
 @pytest.mark.parametrize("name", ["pve1", "", "--clobber", "../pve2"])
 def test_own_and_malformed_names_are_refused(world, name):
-    assert "without: " in run(world, [*DEAD, name])["msg"]
+    assert ("without: " if name == "pve1" else "without[2]: ") in run(world, [*DEAD, name])["msg"]
     assert world.cli.done == []
 
 

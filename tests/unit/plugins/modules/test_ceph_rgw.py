@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import rgw
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules import ceph_rgw as operation
 from ansible_collections.baremetal.proxmox.plugins.module_utils.host import keepalived
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_rgw
@@ -51,8 +52,8 @@ class Node(Machine):
 @pytest.fixture
 def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Node:
     found = Node(tmp_path, FakeCli())
-    monkeypatch.setattr(rgw, "Machine", lambda: found)
-    monkeypatch.setattr(rgw, "require_root", lambda: None)
+    monkeypatch.setattr(operation, "Machine", lambda: found)
+    monkeypatch.setattr(operation, "require_root", lambda: None)
     monkeypatch.setattr(rgw, "presented_fingerprint", lambda _host, _port: found.served)
     monkeypatch.setattr(rgw, "fingerprint", lambda text: text or None)
     monkeypatch.setattr(keepalived, "UNDECIDED", 0)
@@ -166,13 +167,19 @@ def test_a_removal(node: Node, monkeypatch: Any) -> None:
     ("given", "message"),
     [
         ({}, "ceph_key: required, because this machine does not have the key of client.rgw.pve2 yet."),
-        ({"ceph_key": KEY, "memory": "much"}, "memory: expected a size such as 2G, found 'much'."),
-        ({"ceph_key": KEY, "name": "a b"}, "name: expected letters, digits and inner hyphens, found 'a b'."),
+        ({"ceph_key": KEY, "memory": "much"}, "memory: expected a size such as 2G, found 'much'. Nothing was changed."),
+        (
+            {"ceph_key": KEY, "name": "a b"},
+            "name: expected letters, digits and inner hyphens, found 'a b'. Nothing was changed.",
+        ),
         (
             {"ceph_key": KEY, "address": "192.0.2.1"},
             "address: this machine has no address in the network of 192.0.2.1.",
         ),
-        ({"ceph_key": KEY, "address": "fd00::1"}, "address: expected an IPv4 address, found 'fd00::1'."),
+        (
+            {"ceph_key": KEY, "address": "fd00::1"},
+            "address: expected an IPv4 address without a prefix, found 'fd00::1'. Nothing was changed.",
+        ),
     ],
     ids=["key", "memory", "name", "address", "IPv6"],
 )

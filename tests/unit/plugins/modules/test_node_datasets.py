@@ -9,12 +9,16 @@ from __future__ import annotations
 import time
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import datasets as gather_datasets
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
 from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.datasets import declared
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.datasets.options import DatasetOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules import node_datasets
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import Values
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.model import Call
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.disks.fake_zfs import Zfs
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
@@ -368,7 +372,7 @@ def test_destruction_needs_each_name(host):
     host.add("tank/a/b")
     host.snapshots["tank/a@daily"] = 0
     both = [GONE, {"name": "tank/a/b", "state": "absent"}]
-    assert "set allow_remove: [tank/a/b]" in host.refusal(*both, allow_remove=["tank/a", "tank"])
+    assert "set allow_remove: ['tank/a/b']" in host.refusal(*both, allow_remove=["tank/a", "tank"])
     assert "children that are not absent: tank/a/b" in host.refusal(GONE, allow_remove=["tank/a", "tank/a/b"])
     allowed = {"allow_remove": ["tank/a", "tank/a/b"]}
     assert [line["effects"] for line in host.plan(*both, **allowed)] == [["destroys"]] * 2
@@ -510,3 +514,12 @@ def test_gathering_goes_on_if_zfs_fails(host, monkeypatch):
     found = Found()
     gather_datasets.gather(host.machine, found)
     assert found.variables == {} and "suspended" in found.notes[0]
+
+
+@pytest.mark.parametrize(("role", "pools"), [("pve_storage", "pve_storage_local"), ("pbs_server", "pbs_server_disks")])
+def test_refusal_names_the_variables_of_the_step(host, role, pools):
+    options = Call(Values("pve1", {}, DataLoader()).fill(role, DatasetOptions)).with_variables
+    text = host.refusal(GONE, {"name": "other/a"}, **options)
+    assert f"{role}_datasets[tank/a]: has state: absent" in text
+    assert f"add to {role}_datasets_remove: ['tank/a']" in text
+    assert f"declare it in {pools}" in text

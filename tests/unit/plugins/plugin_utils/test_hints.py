@@ -64,8 +64,13 @@ def test_comparison_of_an_operation_leaves_the_variables_of_the_resources():
 @pytest.mark.slow
 def test_no_hint_is_left_with_a_switch_of_a_module(texts):
     reworded = hints.with_variables("any", {}, {"msg": texts})["msg"]
-    # allow_move is a key of a pool, and no step rolls a guest back
-    assert set(re.findall(r"\b[Ss]et (allow_\w+)", reworded)) <= {"allow_remove", "allow_move", "allow_rollback"}
+    # allow_move is a key of a pool, and no step rolls a guest back. Only a task is told of allow_last.
+    assert set(re.findall(r"\b[Ss]et (allow_\w+)", reworded)) <= {
+        "allow_remove",
+        "allow_move",
+        "allow_rollback",
+        "allow_last",
+    }
 
 
 def test_the_tables_match_the_modules_and_the_roles(texts):

@@ -5,12 +5,14 @@
 """A setting that an existing pool or OSD lacks fails a run at its end, and neither a recovery nor an upgrade."""
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import variables
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Consumer, Policy
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table import Examination
 from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules.node_storage import NodeStorage
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.phases import verify_disks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import hints
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.storage.phases import storage
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Team
 
 from .test_storage_steps import POOL, calls, host
@@ -22,7 +24,7 @@ LOCAL = {"pve_storage_local": [{**POOL, "ashift": 12}]}
 
 def test_playbook_without_a_verification_lets_the_module_fail():
     (call,) = calls("storage.disks", **LOCAL, __pve_storage_disks=FOUND)
-    assert "on_mismatch" not in call
+    assert call["on_mismatch"] == "fail"
 
 
 @pytest.mark.parametrize("run", [{"__pve_site": True}, {"__pve_builds": True}, {"pve_verify_known": {ID: "old"}}])
@@ -68,3 +70,11 @@ def test_comparison_returns_what_its_modules_have_found(tmp_path, monkeypatch):
     result = Team(tmp_path, monkeypatch).run_module(planned_changes, **call.arguments)
     result = hints.with_variables("planned_changes", call.arguments, result)
     assert (result["planned"], result["mismatches"]) == ([], FOUND["mismatches"])
+
+
+def test_modules_know_the_variable_of_the_disks():
+    own = host(**LOCAL, ansible_play_hosts=["pve1"])
+    (asked,) = verify_disks.ask(own, ["pve1"])
+    assert asked.arguments["steps"][0]["modules"]["node_storage"][variables.KEY]["config"] == "pve_storage_local"
+    (surveyed,) = storage.survey(own)
+    assert surveyed.with_variables[variables.KEY]["config"] == "pve_storage_local"

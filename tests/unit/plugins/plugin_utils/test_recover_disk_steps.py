@@ -13,6 +13,8 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping import 
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.storage.phases import storage
 
+from .test_storage_steps import without_empty_lists
+
 NODES = ["pve1", "pve2", "pve3"]
 POOL = {"name": "tank", "type": "zfs", "devices": ["/dev/disk/by-id/a"]}
 REJOINING = {"__pve_recover_situation": {"nodes": {"pve3": recover.BACK}, "rejoining": ["pve3"]}}
@@ -35,7 +37,7 @@ def calls(step, name="pve3", others=None, **variables):
 
 
 def arguments(*given, **variables):
-    return [call.arguments for call in calls(*given, **variables)]
+    return [without_empty_lists(call) for call in calls(*given, **variables)]
 
 
 def test_only_the_rejoining_node_takes_its_disks_back():
@@ -108,7 +110,7 @@ def test_only_the_monitor_of_the_named_node_is_recreated(name, situation, mons, 
     assert [one["recreate"] for one in arguments(recover_ceph.ceph_monitor, name, **variables)] == recreated
 
 
-@pytest.mark.parametrize("module, file", [("node_storage", "disks.take_back"), ("ceph_osd", "ceph.osd.take_back")])
+@pytest.mark.parametrize("module, file", [("node_storage", "storage.take_back"), ("ceph_osd", "ceph.osd.take_back")])
 @pytest.mark.parametrize("options", [{}, {"take_back_from": "pve3"}])
 def test_comparison_gets_the_code_for_its_option(module, file, options):
     files = subjects.code("planned_changes", {"steps": [{"modules": {module: options}}]})

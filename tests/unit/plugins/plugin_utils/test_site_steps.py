@@ -15,7 +15,6 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.phases im
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.pbs.phases import backup_server, server_guest
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import postponement
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import hints
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Host, Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import certificate
 
@@ -217,9 +216,7 @@ def test_the_datasets_of_a_server_may_lie_in_its_new_pool():
     given.check_mode = True
     (options,) = arguments(given, "backup_server.datasets")
     assert (options["config"][0]["name"], options["new_pools"]) == ("tank/store", ["tank"])
-    refusal = "config[tank/store]: declare it in pve_storage_local"
-    answer = hints.with_variables("node_datasets", options, {"msg": refusal}, "backup_server.datasets")
-    assert answer["msg"] == "pbs_server_datasets[tank/store]: declare it in pbs_server_disks"
+    assert options.variables["config"] == "pbs_server_datasets"
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,6 @@
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import POSITION, STEPS
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import hints
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.storage.phases import storage
 
@@ -21,8 +20,13 @@ def host(**variables):
     return run.own
 
 
+def without_empty_lists(call):
+    """They are the default of their options."""
+    return {name: value for name, value in call.arguments.items() if value != [] or name == "config"}
+
+
 def calls(step, **variables):
-    return [call.arguments for call in STEPS[step].decide(host(**variables))]
+    return [without_empty_lists(call) for call in STEPS[step].decide(host(**variables))]
 
 
 @pytest.mark.parametrize("step", ["storage.survey", "storage.shared", "storage.targets"])
@@ -149,14 +153,6 @@ def test_plan_asks_for_the_datasets_of_storages_and_bind_mounts():
         (141, "/tank/b", True),
         (140, "/tank/a", True),
     ]
-
-
-@pytest.mark.parametrize("start", ["config", "datasets"])
-def test_refusal_names_the_variables(start):
-    text = hints.with_variables(
-        "node_datasets", {}, {"msg": f"{start}[tank/b]: exists. To destroy it, set allow_remove: [tank/b]"}
-    )["msg"]
-    assert text == "pve_storage_datasets[tank/b]: exists. To destroy it, add to pve_storage_datasets_remove: [tank/b]"
 
 
 @pytest.mark.parametrize(

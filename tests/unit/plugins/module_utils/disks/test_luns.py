@@ -9,6 +9,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import converge as disks
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules.node_storage import NodeStorage
 
 from .fake_disks import A, FakeApi, FakeDisks, disk, one
 
@@ -34,7 +35,7 @@ class Cluster(FakeApi):
         monkeypatch.setattr(disks, "Api", lambda client: self)
         monkeypatch.setattr(disks, "Disks", lambda machine: FakeDisks(lun))
         module = SimpleNamespace(check_mode=False, params={"config": [one("thin", type="lvmthin")]})
-        return disks.converge_storages(module, lambda: self.client)
+        return NodeStorage(lambda reads: self.client).converge(module)
 
 
 @pytest.mark.parametrize(("own", "verb"), [([LUN], "is"), ([], "may be")])

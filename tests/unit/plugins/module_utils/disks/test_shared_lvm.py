@@ -13,6 +13,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import st
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
 from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware import lvm
 from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import shared_lvm
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules import storage_shared_lvm
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
 
 from ..node.hardware import world
@@ -57,7 +58,9 @@ class San(world.Tree):
     def run(self, check=False, **more):
         params = {"config": [{"name": "guests", "wwid": WWID, "vgname": GROUP, **more}]}
         module = SimpleNamespace(params=params, check_mode=check, warn=self.warnings.append)
-        result = shared_lvm.converge(module, lambda: self.client, self.machine, self.devices)
+        result = storage_shared_lvm.StorageSharedLvm(lambda reads: self.client, self.machine, self.devices).converge(
+            module
+        )
         return list(changes(result))
 
     def refusal(self, **more):
@@ -70,7 +73,7 @@ class San(world.Tree):
 @pytest.fixture
 def san(tmp_path, monkeypatch):
     found = San(tmp_path)
-    monkeypatch.setattr(shared_lvm, "Api", lambda client: found)
+    monkeypatch.setattr(storage_shared_lvm, "Api", lambda client: found)
     monkeypatch.setattr(shared_lvm, "PATIENCE", 0)
     return found
 

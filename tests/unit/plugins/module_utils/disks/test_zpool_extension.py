@@ -6,9 +6,10 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import spec_of
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.options import DatastoreDisk
 from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.converge import create, plan
 from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.file_systems import (
-    DATASTORE_SPEC,
     FileSystem,
     check,
 )
@@ -125,7 +126,7 @@ def test_backup_server_does_not_extend():
 
 def test_backup_server_adds_a_special_mirror():
     config = {"name": "tank", "filesystem": "zfs", "raidlevel": "mirror", "devices": [A, B], "special": [C, link("D")]}
-    assert config.keys() <= DATASTORE_SPEC.keys()
+    assert config.keys() <= spec_of(DatastoreDisk).keys()
     added = commands(pool("mirror:AB"), shelf("mirror:AB"), *wanted(config))
     assert added == ["zpool add tank special mirror C D"]
 

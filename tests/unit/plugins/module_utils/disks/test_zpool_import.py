@@ -9,6 +9,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, InputError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import converge as module
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules.node_storage import NodeStorage
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
 
 from .fake_disks import FOREIGN, IN_USE, A, B, FakeApi, Shelf, layout, listing, tree
@@ -31,7 +32,7 @@ class Node(FakeApi):
     def run(self, check=False, **options):
         params = {"config": [{"name": "tank", "type": "zfs", "raidlevel": "mirror", "devices": [A, B]}], **options}
         view = SimpleNamespace(check_mode=check, params=params, warn=self.warnings.append)
-        return list(changes(module.converge_storages(view, lambda: self.client)))
+        return list(changes(NodeStorage(lambda reads: self.client).converge(view)))
 
     def refusal(self, **options):
         with pytest.raises(InputError) as error:

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import storage
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
 from ansible_collections.baremetal.proxmox.plugins.module_utils.storage import converge as module
+from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules.node_storage import NodeStorage
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import inventory_files
 from validate_in_process import judge
 
@@ -105,7 +106,7 @@ def test_result_validates_and_plans_nothing(tmp_path, monkeypatch):
     monkeypatch.setattr(module, "Api", lambda client: node)
     monkeypatch.setattr(module, "Disks", lambda machine: node.disks)
     view = SimpleNamespace(check_mode=True, params={"config": items})
-    assert module.converge_storages(view, lambda: node.client)["changes"] == []
+    assert NodeStorage(lambda reads: node.client).converge(view)["changes"] == []
 
 
 @pytest.mark.parametrize(

@@ -71,7 +71,7 @@ def test_nothing_is_purged_without_an_answer_of_the_monitors(rack):
 
 
 def test_refusal_of_node_storage_names_the_variable(rack):
-    rack.declared["pve3"]["storage_problems"] = ["config[tank].devices: not imported"]
+    rack.declared["pve3"]["storage_problems"] = ["pve_storage_local[tank].devices: not imported"]
     (failure,) = rack.verdict().failures
     assert str(failure) == "pve3: storage_device_usable: pve_storage_local[tank].devices: not imported"
     rack.declared["pve3"]["hooks"] = True
