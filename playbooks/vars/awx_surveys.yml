@@ -15,8 +15,10 @@ awx_surveys:
           - auto
           - never
       - question_name: pve_upgrade_quorum
-        question_description: Refuse to upgrade a node if the remaining nodes would lose quorum without it. Two nodes without
-          a QDevice require false. Without an answer, the inventory decides.
+        question_description: Refuse the maintenance if the other nodes have no quorum without this one. With false, their
+          guests keep running, but the cluster cannot be changed until the node is back. Two nodes without a QDevice require
+          it. It has no effect with HA resources, because HA would restart the other node. Without an answer, the inventory
+          decides.
         variable: pve_upgrade_quorum
         required: false
         type: multiplechoice
@@ -24,8 +26,8 @@ awx_surveys:
           - 'true'
           - 'false'
       - question_name: pve_upgrade_patience
-        question_description: Seconds to wait for running tasks, and for Ceph to be healthy, before and after the upgrade
-          of a node. Without an answer, the inventory decides.
+        question_description: Time in seconds to wait for running tasks, and for Ceph to be healthy, before and after the
+          work on a node. Without an answer, the inventory decides.
         variable: pve_upgrade_patience
         required: false
         type: integer
@@ -261,7 +263,8 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_power_confirm
-        question_description: Name of the cluster, or of a standalone node. A shutdown requires it as an extra variable.
+        question_description: Name of the cluster, or of a standalone node. A shutdown requires it, except in check mode.
+          Playbooks only take it as an extra variable.
         variable: pve_power_confirm
         required: false
         type: text

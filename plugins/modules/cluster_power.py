@@ -19,14 +19,27 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  accept:
+    description: Health checks of Ceph that do not matter, such as V(POOL_NO_REDUNDANCY). With V(OSD_DOWN), a node that
+      has booted does not wait for its OSDs.
+    type: list
+    elements: str
+    default: []
+  patience:
+    description: Time in seconds for each wait, such as for the nodes, their services, Ceph, HA, or the start of a guest.
+    type: int
+    default: 900
   state:
     description: State of the cluster. Either one can follow an interrupted run.
     type: str
-    choices: [stopped, started]
     required: true
+    choices: [stopped, started]
   confirm:
-    description: Name of the cluster, or of a node without one. Required with O(state=stopped), except in check mode.
+    description: Name of the cluster, or of a standalone node. A shutdown requires it, except in check mode. Playbooks only
+      take it as an extra variable.
     type: str
   nodes:
     description: Nodes that will be turned off. If set, O(state=stopped) requires that exactly these are online.
@@ -44,7 +57,7 @@ options:
     elements: int
     default: []
   skip:
-    description: VMIDs of guests that O(state=started) leaves stopped.
+    description: VMIDs of guests to leave stopped at startup, even though they were running before the shutdown.
     type: list
     elements: int
     default: []
@@ -53,17 +66,6 @@ options:
     type: list
     elements: str
     default: []
-  accept:
-    description: Health checks of Ceph that do not matter, such as V(POOL_NO_REDUNDANCY).
-    type: list
-    elements: str
-    default: []
-  patience:
-    description: Time in seconds for each wait, such as for the nodes, Ceph, HA, or the start of a guest.
-    type: int
-    default: 900
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 """

@@ -24,7 +24,23 @@ notes:
   - A running guest also needs its bridges and its hook script there. Other doubts, such as a missing VLAN, another CPU
     model or too little space, cause a warning. See C(docs/placement.md).
   - A node in maintenance takes no guests.
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  workers:
+    description:
+      - Most migrations at once from or to each node. V(1) handles all guests one after another.
+      - The default is the datacenter option C(max_workers). Without it, there are two if the migration network carries
+        no link of corosync, and otherwise one.
+    type: int
+    version_added: 0.5.0
+  pairs:
+    description:
+      - Lists of guests, by name or VMID, of which only one is restarted at a time. With V([]), there are no such guests.
+      - By default, this applies to all guests.
+    type: list
+    elements: raw
+    version_added: 0.5.0
   guests:
     description:
       - Guests and their nodes. A guest waits for the earlier ones that leave its target.
@@ -57,26 +73,10 @@ options:
     description: Allow running containers to be restarted. They cannot be migrated live.
     type: bool
     default: false
-  workers:
-    description:
-      - Most migrations at once from or to each node. V(1) handles all guests one after another.
-      - The default is the datacenter option C(max_workers). Without it, there are two if the migration network carries
-        no link of corosync, and otherwise one.
-    type: int
-    version_added: 0.5.0
-  pairs:
-    description:
-      - Lists of guests, by name or VMID, of which only one is restarted at a time. With V([]), there are no such guests.
-      - By default, this applies to all guests.
-    type: list
-    elements: raw
-    version_added: 0.5.0
   timeout:
     description: Time limit for each guest in seconds.
     type: int
     default: 3600
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

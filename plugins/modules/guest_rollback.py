@@ -20,6 +20,8 @@ extends_documentation_fragment:
 notes:
   - All guests are checked before the first one is rolled back.
   - ZFS only rolls back to the latest snapshot. Remove later ones with M(baremetal.proxmox.guest_snapshot) first.
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   guests:
     description: Guests to roll back. With O(snapshot), an item can be a plain VMID, as in V([110, 120]).
@@ -50,8 +52,6 @@ options:
     type: list
     elements: str
     default: []
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

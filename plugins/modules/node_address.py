@@ -21,6 +21,10 @@ notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node
+seealso:
+  - module: baremetal.proxmox.node_network
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   fqdn:
     description: Name of the node, with its domain if it has one.
@@ -34,10 +38,6 @@ options:
     description: Time in seconds to wait for tasks, HA and quorum.
     type: int
     default: 600
-seealso:
-  - module: baremetal.proxmox.node_network
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

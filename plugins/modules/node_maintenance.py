@@ -27,7 +27,23 @@ notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  workers:
+    description:
+      - Most migrations at once from or to each node. V(1) handles all guests one after another.
+      - The default is the datacenter option C(max_workers). Without it, there are two if the migration network carries
+        no link of corosync, and otherwise one.
+    type: int
+    version_added: 0.5.0
+  pairs:
+    description:
+      - Lists of guests, by name or VMID, of which only one is restarted at a time. With V([]), there are no such guests.
+      - By default, this applies to all guests.
+    type: list
+    elements: raw
+    version_added: 0.5.0
   state:
     description:
       - V(present) starts the maintenance. When the module returns, the node is empty.
@@ -48,9 +64,9 @@ options:
   guests:
     description:
       - What may happen to running guests, by VMID, name, tag, or C(*) for all others. The first entry that names a guest
-        counts.
+        counts. AWX only preserves that order if the variable is written as a list.
       - With V(migrate), the default, a guest must not be interrupted. If it cannot be migrated live, such as a container
-        or a VM with a PCI device, the module changes nothing.
+        or a VM with a PCI device, nothing is changed.
       - With V(interrupt), such a guest is restarted on another node. If it cannot move, it is shut down until the end of
         the maintenance.
       - With V(keep), it keeps running on the node, which must not be rebooted then. The HA manager migrates its VMs anyway.
@@ -70,31 +86,15 @@ options:
     elements: str
     default: []
   patience:
-    description: Time in seconds to wait for running tasks, and for Ceph to be healthy.
+    description: Time in seconds to wait for running tasks, and for Ceph to be healthy, before and after the work on a node.
     type: int
     default: 600
-  workers:
-    description:
-      - Most migrations at once from or to each node. V(1) handles all guests one after another.
-      - The default is the datacenter option C(max_workers). Without it, there are two if the migration network carries
-        no link of corosync, and otherwise one.
-    type: int
-    version_added: 0.5.0
-  pairs:
-    description:
-      - Lists of guests, by name or VMID, of which only one is restarted at a time. With V([]), there are no such guests.
-      - By default, this applies to all guests.
-    type: list
-    elements: raw
-    version_added: 0.5.0
   timeout:
     description:
       - Time limit for each guest in seconds.
       - To shut down, a guest has the C(down) time of its C(startup) option, or else at most 10 minutes.
     type: int
     default: 3600
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

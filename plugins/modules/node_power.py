@@ -17,7 +17,19 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  accept:
+    description: Health checks of Ceph that do not matter, such as V(POOL_NO_REDUNDANCY). With V(OSD_DOWN), a node that
+      has booted does not wait for its OSDs.
+    type: list
+    elements: str
+    default: []
+  patience:
+    description: Time in seconds for each wait, such as for the nodes, their services, Ceph, HA, or the start of a guest.
+    type: int
+    default: 900
   state:
     description:
       - V(held) keeps the node from starting guests at boot while the cluster has the record of a shutdown.
@@ -26,19 +38,8 @@ options:
       - V(ready) waits until the node has booted and its OSDs are up. Without a reboot, it starts what V(idle) has stopped.
       - V(released) undoes V(held).
     type: str
-    choices: [held, idle, 'off', ready, released]
     required: true
-  accept:
-    description: Health checks of Ceph that do not matter. With V(OSD_DOWN), V(ready) does not wait for OSDs.
-    type: list
-    elements: str
-    default: []
-  patience:
-    description: Time in seconds to wait for services and OSDs.
-    type: int
-    default: 900
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
+    choices: [held, idle, 'off', ready, released]
 """
 
 EXAMPLES = r"""

@@ -29,7 +29,13 @@ notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  timeout:
+    description: Seconds to wait for other installations.
+    type: int
+    default: 1800
   release:
     description:
       - Code name of the Debian release to upgrade to.
@@ -41,9 +47,10 @@ options:
     choices: [trixie]
   accept:
     description:
-      - Findings of Proxmox's check that do not matter. Each entry is a part of their text.
-      - Besides failures, those warnings end the module after which the machine may not boot, or a guest may not start or
-        have no network.
+      - Findings of Proxmox's check (C(pve8to9) or C(pbs3to4)) that do not matter. Each entry is a part of their text, such
+        as V(VM.Monitor).
+      - Besides failures, those warnings stop the upgrade after which the machine may not boot, or a guest may not start
+        or have no network.
     type: list
     elements: str
     default: []
@@ -93,8 +100,8 @@ options:
         type: dict
         default: {}
   unlisted:
-    description: With V(upgrade), packages that O(versions) does not list get their latest version, and may be added or
-      removed.
+    description: What happens to packages that the given versions, or the approved plan, do not list. With V(upgrade), they
+      get their latest version, and apt may add or remove them.
     type: str
     choices: [keep, upgrade]
     default: keep
@@ -105,12 +112,6 @@ options:
     elements: str
     default: []
     version_added: 0.6.0
-  timeout:
-    description: Seconds to wait for other installations.
-    type: int
-    default: 1800
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -21,7 +21,13 @@ notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
+  timeout:
+    description: Seconds to wait for other installations.
+    type: int
+    default: 1800
   only:
     description: Remove no other packages than these, such as the keys of RV(removed) from an earlier call in check mode.
     type: list
@@ -33,7 +39,7 @@ options:
     default: []
     suboptions:
       release:
-        description: Code name of the Debian release.
+        description: Code name of the Debian release. An upgrade with O(release) has one entry for each of the two releases.
         type: str
         required: true
       packages:
@@ -41,19 +47,15 @@ options:
         type: dict
         required: true
       previous:
-        description: The earlier version of each package that changes.
+        description:
+          - The earlier version of each package that changes, or null for a new one, which then has to be available.
+          - A package that is not in O(versions[].packages) may be removed.
         type: dict
         default: {}
   rebooted:
     description: In check mode, predict the removal after a reboot into the pinned or the newest kernel.
     type: bool
     default: false
-  timeout:
-    description: Seconds to wait for other installations.
-    type: int
-    default: 1800
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

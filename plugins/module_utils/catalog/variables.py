@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from ..accept.options import CanaryOptions
 from ..ceph.options import GatewayOptions, InitOptions
+from ..drain.options import MaintenanceOptions
 from ..host.options import HostOptions
 from ..network.options import NetworkOptions
 from ..recover.options import RecoverOptions
@@ -19,6 +20,7 @@ CHECKED = (
     CanaryOptions,
     GatewayOptions,
     InitOptions,
+    MaintenanceOptions,
     HostOptions,
     NetworkOptions,
     RecoverOptions,

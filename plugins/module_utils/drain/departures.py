@@ -11,6 +11,7 @@ from dataclasses import replace
 from math import inf
 
 from ..backups.replication.readiness import Readiness
+from ..core import variables
 from ..core.findings import Finding, listed
 from ..guest_config import identity
 from ..guest_config.guest import CONTAINER, VM, Guest
@@ -19,10 +20,10 @@ from ..guests.migration_plan import ALLOW_RESTART, Migration, choose_migration, 
 from ..network.transfer_addresses import check_addresses
 from ..resources.actions import about
 from ..view.fit import VITAL, Obstacle
-from .guests import INTERRUPT, KEEP, MIGRATE, GuestChange, Guests
+from .guests import GuestChange, Guests
 from .ha_forecast import Choice, Forecast
+from .options import INTERRUPT, KEEP, MIGRATE
 
-_ALLOW = "Allow its interruption with the option guests, or pve_upgrade_guests in the inventory"
 _CONFINE = "Add an HA rule that keeps it on suitable nodes"
 
 
@@ -102,7 +103,9 @@ class Departures:
             for migration in tried:
                 self.findings += [replace(one, warning=True) for one in list_refusals(migration.check_replication())]
         else:
-            self.findings += reasons or about(guest, [Finding("", f"there is no other node for {guest.title}", _ALLOW)])
+            self.findings += reasons or about(
+                guest, [Finding("", f"there is no other node for {guest.title}", _advise_interruption())]
+            )
 
     def _find_stale_lock(self, guest: Guest) -> list[Finding]:
         """A locked guest can neither be tagged nor shut down."""
@@ -121,7 +124,9 @@ class Departures:
             return
         if guest.kind is CONTAINER and self._guests.rule(guest) == KEEP:
             problem = f"{guest.title} has to keep running, but the HA manager would restart it on another node"
-            self.findings += about(guest, [Finding("", problem, f"{_ALLOW}, or set its HA state to ignored")])
+            self.findings += about(
+                guest, [Finding("", problem, f"{_advise_interruption()}, or set its HA state to ignored")]
+            )
             return
         if not choice.nodes:
             problem = f"there is no other node for {guest.title}"
@@ -190,7 +195,7 @@ def _merge(findings: Sequence[Finding]) -> Finding:
     """Each hint follows the problems that it solves."""
     problems_by_hint: dict[str, list[str]] = {}
     for finding in findings:
-        hint = _ALLOW if finding.hint == ALLOW_RESTART else finding.hint
+        hint = _advise_interruption() if finding.hint == ALLOW_RESTART else finding.hint
         problems_by_hint.setdefault(hint, []).append(finding.problem)
     sentences = []
     for hint, problems in problems_by_hint.items():
@@ -211,7 +216,7 @@ def _local_disks(migration: Migration) -> Finding:
             local[slot] = disk.volume
     place = f"on the local storage {listed(storages)} of {guest.node}"
     if not local.keys() <= migration.config.unused_disks.keys():
-        return Finding("", f"the disks of {guest.title} are {place}", _ALLOW)
+        return Finding("", f"the disks of {guest.title} are {place}", _advise_interruption())
     problem = f"{guest.title} has unused disks {place}: {listed(list(local.values()))}"
     command = f"{guest.kind.tool} set {guest.vmid} --delete {','.join(local)}"
     return Finding("", problem, f"If their data is no longer needed, remove them with '{command}'")
@@ -220,3 +225,7 @@ def _local_disks(migration: Migration) -> Finding:
 def _need(guest: Guest) -> int:
     """A VM may use all of its memory at any time, a container mostly does not."""
     return guest.memory if guest.kind is VM else guest.used_memory
+
+
+def _advise_interruption() -> str:
+    return f"Allow its interruption with {variables.mention('guests')}"

@@ -24,6 +24,7 @@ from ..core.wait import Deadline
 from ..guest_config.guest import CONTAINER
 from ..guests.convoy import Convoy
 from ..guests.migration_plan import list_refusals
+from ..guests.options.operations import ConvoyOptions
 from ..history import recording
 from ..machine.machine import Machine
 from ..view.cluster import ClusterView
@@ -54,7 +55,7 @@ class Drain:
         is_temporary: bool = False,
         convoy: Convoy | None = None,
     ) -> None:
-        self._convoy, self._view = convoy or Convoy({}), ClusterView(api, machine)
+        self._convoy, self._view = convoy or Convoy(ConvoyOptions()), ClusterView(api, machine)
         self._api, self._machine, node = api, machine, machine.hostname
         self._guests, self._manager = Guests(self._view, node, rules), HaMaintenance(api, machine.cli, node)
         self.ha = bool(self._view.ha_resources)
@@ -206,7 +207,7 @@ class Return:
         convoy: Convoy | None = None,
         manager: HaMaintenance | None = None,
     ) -> None:
-        self._convoy, self._view, node = convoy or Convoy({}), ClusterView(api, machine), machine.hostname
+        self._convoy, self._view, node = convoy or Convoy(ConvoyOptions()), ClusterView(api, machine), machine.hostname
         self._guests, self._manager = Guests(self._view, node, {}), manager or HaMaintenance(api, machine.cli, node)
         # the maintenance mode outlasts the last HA resource
         self._closed = ha and node in self._view.list_drained_by_ha()

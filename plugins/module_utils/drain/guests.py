@@ -16,7 +16,7 @@ from typing import Any
 from ..backups.replication.readiness import Readiness
 from ..control import power
 from ..core import wording
-from ..core.errors import ApiError, InputError
+from ..core.errors import ApiError
 from ..core.findings import Finding
 from ..definitions.changes import refuse
 from ..guest_config.guest import CONTAINER, HOME_TAG, Guest
@@ -25,9 +25,8 @@ from ..guests.move import Move, await_migration
 from ..history import recording
 from ..resources.actions import about
 from ..view.cluster import ClusterView
+from .options import MIGRATE
 
-MIGRATE, INTERRUPT, KEEP = "migrate", "interrupt", "keep"
-RULES = (MIGRATE, INTERRUPT, KEEP)
 # seconds; a guest that has not shut down by then ignores the request
 SHUTDOWN = 600
 
@@ -70,8 +69,6 @@ class Guests:
     """
 
     def __init__(self, view: ClusterView, node: str, rules: Mapping[str, str]) -> None:
-        if wrong := {str(rule) for rule in rules.values()} - set(RULES):
-            raise InputError(f"guests: expected {', '.join(RULES)}, found {', '.join(sorted(wrong))}.")
         self.view, self.api, self.node = view, view.api, node
         self.rules = {str(name): rule for name, rule in rules.items()}
 

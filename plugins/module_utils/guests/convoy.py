@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from ipaddress import ip_address, ip_network
 from typing import Any, Protocol, TypeVar
@@ -21,8 +21,7 @@ from ..guest_config.guest import Guest
 from ..guest_config.values import get_number, get_text
 from ..history import recording
 from ..view.cluster import ClusterView
-
-ARGUMENTS: dict[str, Any] = {"workers": {"type": "int"}, "pairs": {"type": "list", "elements": "raw"}}
+from .options.operations import ConvoyOptions
 
 
 class Step(Protocol):
@@ -49,11 +48,11 @@ _Result = TypeVar("_Result")
 
 
 class Convoy:
-    """C(options): those of a module with C(ARGUMENTS). Each C(view) is the one with which the steps were planned."""
+    """Each C(view) is the one with which the steps were planned."""
 
-    def __init__(self, options: Mapping[str, Any]) -> None:
-        self._workers = workers.given(options.get("workers"))
-        self._pairs = options.get("pairs")
+    def __init__(self, options: ConvoyOptions) -> None:
+        self._workers = options.workers
+        self._pairs = options.pairs
 
     def each(self, view: ClusterView, steps: Sequence[_Step], do: Callable[[_Step], object]) -> None:
         """An error names every guest that has failed or was left, and has the finished ones as C(changes)."""

@@ -15,6 +15,7 @@ from ..backups.replication.readiness import Readiness
 from ..core.errors import InputError
 from ..core.findings import Finding, missing
 from ..definitions.changes import judge
+from ..definitions.option import as_arguments
 from ..guest_config.guest import Guest
 from ..resources.actions import about, find_named
 from ..view.cluster import ClusterView
@@ -22,32 +23,14 @@ from ..view.ha import UNSETTLED
 from . import convoy
 from .migration_plan import Migration, choose_migration, list_refusals
 from .move import await_migration
+from .options.operations import MigrateOptions
 from .placement import Placement
 
-ARGUMENTS: dict[str, Any] = {
-    "guests": {
-        "type": "list",
-        "elements": "dict",
-        "default": [],
-        "options": {
-            "vmid": {"type": "int", "required": True},
-            "node": {"type": "str", "required": True},
-            "storage": {"type": "str"},
-        },
-    },
-    "node": {"type": "str"},
-    "all_of": {"type": "str"},
-    "restart": {"type": "bool", "default": False},
-    "timeout": {"type": "int", "default": 3600},
-    **convoy.ARGUMENTS,
-}
 
-
-def converge(module: Any, api: Api) -> dict[str, Any]:
-    seconds, source, items = module.params["timeout"], module.params["all_of"], module.params["guests"]
-    together, view = convoy.Convoy(module.params), ClusterView(api)
+def migrate_guests(module: Any, options: MigrateOptions, api: Api) -> dict[str, Any]:
+    seconds, source, view = options.timeout, options.all_of, ClusterView(api)
     jobs = Readiness(api, retry=not module.check_mode)
-    targets = {str(item["vmid"]): item["node"] for item in items}
+    targets = {str(item.vmid): item.node for item in options.guests}
     # one that is on its target may be about to leave it
     concerned = [
         guest
@@ -57,8 +40,8 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
     ]
     if [guest for guest in concerned if await_migration(view, guest, seconds)]:
         view = view.fresh()
-    found, findings = find_named(view, items)
-    plan = partial(Migration, view, jobs, may_restart=module.params["restart"])
+    found, findings = find_named(view, [as_arguments(item) for item in options.guests])
+    plan = partial(Migration, view, jobs, may_restart=options.restart)
     migrations = [plan(guest, item["node"], item.get("storage")) for guest, item in found if guest.node != item["node"]]
     for migration in migrations:
         migration.take_space()
@@ -72,7 +55,7 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
             moves.append(migration.move)
     judge(module, findings)
     if not module.check_mode:
-        together.each(view, moves, lambda one: one.carry_out(api, seconds))
+        convoy.Convoy(options).each(view, moves, lambda one: one.carry_out(api, seconds))
     return {
         "changed": bool(moves),
         "changes": [one.summary() for one in moves],

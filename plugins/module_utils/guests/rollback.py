@@ -21,6 +21,7 @@ from ..core.effects import DESTROYS, INTERRUPTS
 from ..core.findings import Finding, listed, missing
 from ..core.reader import require_reader
 from ..definitions.changes import judge
+from ..definitions.option import as_arguments
 from ..guest_config import storage_types
 from ..guest_config.config import Section
 from ..guest_config.devices import UNUSED_SLOT, find_storage
@@ -28,22 +29,9 @@ from ..guest_config.guest import Guest
 from ..resources.actions import about, check_lock, each, find_named
 from ..view.cluster import ClusterView
 from ..view.volume_users import list_volume_uses
+from .options.operations import RollbackOptions
 from .rollback_start import await_start
 
-ARGUMENTS: dict[str, Any] = {
-    "guests": {
-        "type": "list",
-        "elements": "dict",
-        "required": True,
-        "options": {
-            "vmid": {"type": "int", "required": True},
-            "snapshot": {"type": "str", "required": True},
-            "start": {"type": "bool"},
-        },
-    },
-    "snapshot": {"type": "str"},
-    "allow_rollback": {"type": "list", "elements": "str", "default": []},
-}
 # What is no setting, is made anew, or is secret
 _LEFT_OUT = re.compile(
     f"digest|description|lock|parent|snaptime|vmstate|vmgenid|running.*|{UNUSED_SLOT}|cipassword|lxc", re.ASCII
@@ -81,12 +69,12 @@ class Rollback:
             warn(text)
 
 
-def converge(module: Any, api: Api) -> dict[str, Any]:
+def roll_back_guests(module: Any, options: RollbackOptions, api: Api) -> dict[str, Any]:
     view = ClusterView(api)
-    found, findings = find_named(view, module.params["guests"])
+    found, findings = find_named(view, [as_arguments(item) for item in options.guests])
     ready = []
     for guest, item in found:
-        wrong = about(guest, _problems(view, guest, item["snapshot"], module.params["allow_rollback"]))
+        wrong = about(guest, _problems(view, guest, item["snapshot"], options.allow_rollback))
         findings += wrong
         ready += [] if wrong else [(guest, item)]
     judge(module, findings)
@@ -164,7 +152,7 @@ def _plan(view: ClusterView, guest: Guest, item: Mapping[str, Any]) -> Rollback:
         guest,
         item["snapshot"],
         is_running,
-        is_running if item.get("start") is None else item["start"],
+        item.get("start", is_running),
         {name: now[name] for name in sorted(different & now.keys())},
         {name: then[name] for name in sorted(different & then.keys())},
     )

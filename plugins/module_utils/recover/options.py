@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a user can ask of a recovery."""
+"""What a user can ask of a recovery, and of the removal of a node."""
 
 from __future__ import annotations
 
@@ -68,3 +68,13 @@ class RecoverOptions:
     def selects(self, guest: Guest) -> bool:
         is_excluded = guest.vmid in self.exclude or guest.name in self.exclude
         return not is_excluded and (self.names(guest) or not self.guests)
+
+
+@dataclass(frozen=True, kw_only=True)
+class RemoveOptions:
+    name: str = option(read=read_node_name)
+    """Name of the node to remove."""
+    ceph: bool = False
+    """Also remove the OSDs, the monitor, the manager, the metadata server and the object gateway of a dead node from Ceph.
+
+    The module refuses to do so if the other OSDs do not have all data."""

@@ -30,18 +30,19 @@ from ..machine import commands, hosts_file
 from ..machine.files import write
 from ..machine.hosts_file import HOSTS, Address, parse_address
 from ..machine.machine import Machine, resolve
+from .options import AddressOptions
 
 _QUORUM_SECONDS = 60
 
 
 class Move:
-    def __init__(self, machine: Machine, connect: Callable[[], Api], fqdn: str, address: str, patience: int) -> None:
+    def __init__(self, machine: Machine, connect: Callable[[], Api], options: AddressOptions) -> None:
         self.machine, self.node, self.connect = machine, machine.hostname, connect
-        self.fqdn, self.patience = fqdn, patience
-        self.address = self._parse_own(address)
-        name, *labels = fqdn.removesuffix(".").split(".")
+        self.fqdn, self.patience = options.fqdn, options.patience
+        self.address = self._parse_own(options.address)
+        name, *labels = self.fqdn.removesuffix(".").split(".")
         if name != self.node or not all(map(identifiers.HOST.fullmatch, labels)):
-            raise InputError(f"{self.node}: fqdn: expected {self.node}, with or without a domain, found {fqdn!r}.")
+            raise InputError(f"{self.node}: fqdn: expected {self.node}, with or without a domain, found {self.fqdn!r}.")
 
     def _parse_own(self, text: str) -> Address:
         address = parse_address(text)

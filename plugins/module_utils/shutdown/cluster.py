@@ -24,6 +24,7 @@ from ..lease.record import Record
 from ..lease.shutdown_record import SHUTDOWN, Shutdown
 from ..machine.machine import Machine
 from ..view.cluster import ClusterView
+from .options import ClusterPowerOptions
 
 # Flags are the administrator's business, or ours
 _FLAGS = ("OSDMAP_FLAGS", "OSD_FLAGS")
@@ -34,8 +35,10 @@ def describe(guest: Guest) -> str:
 
 
 class PowerChange:
-    def __init__(self, module: RunningModule, api: Api, machine: Machine, ceph: Ceph | None) -> None:
-        self.module, self.params, self.api, self.machine, self.ceph = module, module.params, api, machine, ceph
+    def __init__(
+        self, module: RunningModule, options: ClusterPowerOptions, api: Api, machine: Machine, ceph: Ceph | None
+    ) -> None:
+        self.module, self.options, self.api, self.machine, self.ceph = module, options, api, machine, ceph
         self.arming = Arming(api, Record(machine))
         self.changes: list[dict[str, Any]] = []
 
@@ -44,7 +47,7 @@ class PowerChange:
         return not self.module.check_mode
 
     def patience(self) -> Deadline:
-        return Deadline(self.params["patience"] if self.real else 0)
+        return Deadline(self.options.patience if self.real else 0)
 
     @contextlib.contextmanager
     def locked(self, reason: str) -> Iterator[None]:
@@ -80,7 +83,7 @@ class PowerChange:
         if self.ceph:
             waits = CephWait(self.ceph, deadline)
             waits.manager()
-            waits.health({*self.params["accept"], *_FLAGS}, self.module.warn)
+            waits.health({*self.options.accept, *_FLAGS}, self.module.warn)
 
     def save(self, record: Shutdown) -> None:
         if self.real:

@@ -14,7 +14,7 @@ from typing import Any
 from ..api.connection import Api
 from ..ceph.connection import Ceph
 from ..ceph.health import CephWait
-from ..core import wording
+from ..core import variables, wording
 from ..core.errors import InputError, Timeout
 from ..core.findings import listed
 from ..core.reader import require_reader
@@ -27,6 +27,7 @@ from ..machine import commands
 from ..machine.files import write
 from ..machine.machine import Machine
 from ..view.cluster import ClusterView
+from .options import NodePowerOptions
 
 # A unit that is skipped would not stop the guests at the next shutdown either, so only its command changes
 HOLD = "/etc/systemd/system/pve-guests.service.d/baremetal-proxmox-shutdown.conf"
@@ -48,14 +49,21 @@ _POWER_OFF = commands.Command(
 
 
 class Node:
-    def __init__(self, module: RunningModule, machine: Machine, connect: Callable[[], Api], ceph: Ceph | None) -> None:
+    def __init__(
+        self,
+        module: RunningModule,
+        options: NodePowerOptions,
+        machine: Machine,
+        connect: Callable[[], Api],
+        ceph: Ceph | None,
+    ) -> None:
         self.module, self.machine, self.connect, self.ceph = module, machine, connect, ceph
-        self.real = not module.check_mode
+        self.options, self.real = options, not module.check_mode
         self.changes: list[dict[str, str]] = []
 
     def run(self) -> dict[str, Any]:
         steps = {"held": self.hold, "idle": self.idle, "off": self.off, "ready": self.ready, "released": self.release}
-        steps[self.module.params["state"]]()
+        steps[self.options.state]()
         lines = "".join(f"{one['action']} {one['item']}\n" for one in self.changes)
         return {"changed": bool(lines), "changes": self.changes, "diff": {"prepared": lines}}
 
@@ -68,7 +76,7 @@ class Node:
         return self.machine.cli.run(_ACTIVE, unit=unit).stdout.strip()
 
     def _systemctl(self, verb: str, *units: str) -> None:
-        self.machine.cli.run(commands.SYSTEMCTL, verb=verb, units=units, timeout=self.module.params["patience"])
+        self.machine.cli.run(commands.SYSTEMCTL, verb=verb, units=units, timeout=self.options.patience)
 
     def _stopped(self) -> list[str]:
         return (self.machine.read(STOPPED) or "").split()
@@ -92,7 +100,7 @@ class Node:
         for path in re.findall(r"^\S+ (/mnt/pve/[\w.-]+) (?:ceph|fuse\.ceph-fuse) ", mounts, re.MULTILINE):
             if self._change("unmount", path):
                 require_reader()
-                self.machine.cli.run(_UNMOUNT, path=path, timeout=self.module.params["patience"])
+                self.machine.cli.run(_UNMOUNT, path=path, timeout=self.options.patience)
 
     def off(self) -> None:
         self._require_stopped()
@@ -118,7 +126,7 @@ class Node:
 
     def ready(self) -> None:
         if self.real and self.machine.has_proxmox:
-            self._until_booted(Deadline(self.module.params["patience"]))
+            self._until_booted(Deadline(self.options.patience))
         units = [unit for unit in self._stopped() if self._state(unit) != "active"]
         if units and self._change("start", listed(units)):
             self._systemctl("start", *units)
@@ -134,7 +142,7 @@ class Node:
             return "pve-guests" not in jobs, "see 'systemctl list-jobs'"
 
         deadline.until("pve-guests.service to finish", passed, interval=1)
-        if not (ceph := self.ceph) or "OSD_DOWN" in self.module.params["accept"]:
+        if not (ceph := self.ceph) or "OSD_DOWN" in self.options.accept:
             return
 
         def missing() -> str | None:
@@ -146,7 +154,9 @@ class Node:
         try:
             CephWait(ceph, deadline).until(f"the OSDs of {self.machine.hostname} to start", missing, interval=1)
         except Timeout as error:
-            error.hint = "To start without them, add OSD_DOWN and the other health checks to pve_power_ceph_accept."
+            error.hint = (
+                f"To start without them, add OSD_DOWN and the other health checks to {variables.mention('accept')}."
+            )
             raise
 
     def release(self) -> None:

@@ -40,7 +40,7 @@ class ClusterStart(PowerChange):
 
     def _until_ready(self) -> list[str]:
         def complete() -> tuple[bool, str]:
-            missing = [node for node in self.look().list_absent_members() if node not in self.params["offline"]]
+            missing = [node for node in self.look().list_absent_members() if node not in self.options.offline]
             quorate = Record(self.machine).writable
             return quorate and not missing, f"offline: {listed(missing)}" if missing else "no quorum"
 
@@ -80,11 +80,11 @@ class ClusterStart(PowerChange):
 
     def _start_guests(self, record: Shutdown, online: Sequence[str]) -> list[str]:
         """Like a node that boots, it goes on after a guest that fails."""
-        view, wanted = self.look(), {str(vmid) for vmid in record.guests if vmid not in self.params["skip"]}
+        view, wanted = self.look(), {str(vmid) for vmid in record.guests if vmid not in self.options.skip}
         starts, failed = [], {}
         for guest in self.list_guests(view, online):
             if guest.vmid in wanted and (guest.status == "stopped" or guest.lock == BACKUP_LOCK):
-                work = partial(power.start, self.api, guest, self.params["patience"])
+                work = partial(power.start, self.api, guest, self.options.patience)
                 starts.append(Start(guest, view.read_config(guest, current=True).startup, work))
             wanted.discard(guest.vmid)
         # HA recovers its own guests, and those that are not listed have been removed
@@ -110,6 +110,6 @@ class ClusterStart(PowerChange):
         view = self.look()
         for sid, state in sorted(record.ha.items()):
             if view.get_requested_state(sid) == "ignored":
-                self.set_ha(sid, "stopped" if int(sid.partition(":")[2]) in self.params["skip"] else state)
+                self.set_ha(sid, "stopped" if int(sid.partition(":")[2]) in self.options.skip else state)
         record.ha = {}
         self.save(record)

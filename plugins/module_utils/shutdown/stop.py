@@ -18,7 +18,7 @@ from ..ceph.sparing import Daemons
 from ..cluster.attendance import Attendance
 from ..control.ha import await_release
 from ..control.start_order import Start, group_by_order, shut_down_together
-from ..core import wording
+from ..core import variables, wording
 from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import Finding, listed, show
 from ..core.reader import require_reader
@@ -56,7 +56,7 @@ class Stop(PowerChange):
         with self.locked("shutdown"):
             record = SHUTDOWN.find(self.machine)
             # an interrupted run has turned nodes off, which explains an unhealthy Ceph
-            finishing = bool(record and record.stopped and set(absent) - set(self.params["offline"]))
+            finishing = bool(record and record.stopped and set(absent) - set(self.options.offline))
             ceph_record.require_finished(self.machine)
             # first, because guests may start during its wait
             unhealthy = [] if finishing else list(self._ceph())
@@ -97,19 +97,19 @@ class Stop(PowerChange):
             raise ProxmoxError(f"Started during the shutdown: {listed(map(describe, running))}.", hint=hint)
 
     def _confirmation(self, name: str) -> Iterator[Finding]:
-        given = self.params["confirm"]
+        given = self.options.confirm
         if given != name and (self.real or given):
             problem = f"expected the name of the cluster, {show(name)}, found {show(given or '')}"
-            yield Finding("pve_power_confirm", problem, host=self.machine.hostname)
+            yield Finding(variables.name("confirm"), problem, host=self.machine.hostname)
 
     def _nodes(
         self, view: ClusterView, online: Sequence[str], absent: Sequence[str], finishing: bool
     ) -> Iterator[Finding]:
-        expected = self.params["nodes"]
+        expected = self.options.nodes
         for node in sorted([*online, *absent]):
             if node in online and expected is not None and node not in expected:
                 yield Finding("", f"{node} is online, but this run cannot reach it, so it would stay on")
-            elif not (node in online or finishing or node in self.params["offline"]):
+            elif not (node in online or finishing or node in self.options.offline):
                 yield Finding("", f"{node} is offline", "If it is off, add it to pve_power_offline")
         for node in sorted(set(expected or ()).difference(online, absent if finishing else ())):
             yield Finding("", f"{node} is on, but is not an online member of this cluster")
@@ -125,10 +125,10 @@ class Stop(PowerChange):
                 yield Finding("", f"{node} has running tasks: {error.last_seen}", "Wait for them, or stop them")
 
     def _guests(self, view: ClusterView, online: Sequence[str]) -> Iterator[Finding]:
-        lifelines = {*(mac.lower() for mac in self.params["controller_macs"]), *controller.next_hop(self.machine)}
+        lifelines = {*(mac.lower() for mac in self.options.controller_macs), *controller.next_hop(self.machine)}
         for guest in self.list_guests(view, online):
             is_on, name = guest.status != "stopped", describe(guest)
-            is_asked = int(guest.vmid) not in self.params["force"]
+            is_asked = int(guest.vmid) not in self.options.force
             # a hibernated VM stays as it is
             if guest.lock and (is_on or guest.lock != "suspended"):
                 yield Finding("", f"{name} is locked ({guest.lock})", "Wait for its task, or unlock it")
@@ -154,7 +154,7 @@ class Stop(PowerChange):
 
     def _ceph(self) -> Iterator[Finding]:
         try:
-            self.until_healthy(Deadline(min(self.params["patience"], _MOMENT)))
+            self.until_healthy(Deadline(min(self.options.patience, _MOMENT)))
         except Timeout as error:
             hint = "Repair it, or add the health checks to pve_power_ceph_accept"
             yield Finding("", f"Ceph is not healthy: {error.last_seen}", hint)
@@ -179,9 +179,7 @@ class Stop(PowerChange):
 
     def _stop_guests(self, running: Sequence[Start]) -> None:
         for group in reversed(group_by_order(running)):
-            if self.real and (
-                left := shut_down_together(self.api, group, self.params["force"], self.params["patience"])
-            ):
+            if self.real and (left := shut_down_together(self.api, group, self.options.force, self.options.patience)):
                 raise ProxmoxError(
                     f"Not shut down: {'; '.join(f'{describe(guest)}: {why}' for guest, why in left.items())}.",
                     hint=f"Shut it down yourself, or {_FORCE}. Then run shutdown.yml again, or startup.yml to go back.",

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 _CLEAN = Command(("apt-get", "clean"))
 
 
-def converge(module: RunningModule, installation: Installation) -> dict[str, Any]:
+def download(module: RunningModule, installation: Installation) -> dict[str, Any]:
     apt, kept = installation.apt, False
     files: list[str] = []
     # an interrupted upgrade has to be finished first
@@ -31,7 +31,7 @@ def converge(module: RunningModule, installation: Installation) -> dict[str, Any
         files, of_next_release = installation.download(switch) or _fetch_latest(apt, switch, check=module.check_mode)
         files += of_next_release
         kept = True
-        if switch and of_next_release and not module.check_mode and _lacks_space(switch, module.params["accept"]):
+        if switch and of_next_release and not module.check_mode and _lacks_space(switch, installation.options.accept):
             apt.check("cannot empty its cache", _CLEAN)
             stock.discard(apt.machine)
             kept = False

@@ -16,6 +16,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from ..apt.apt_sources import ONE_LINE, Sources
+from ..core import variables
 from ..core.errors import NotInstalled, ProxmoxError
 from ..core.findings import Finding
 from ..hardware import nic_pins
@@ -66,7 +67,6 @@ _AFTER_DRAIN = re.compile(r"but not active|^activating '|mount CT")
 _NO_GUESTS = "no running guest"
 # The only notice about something that changes for guests
 _MTU = re.compile(r"NOTICE: (.*\bmtu\b.*)")
-_ACCEPT = "Repair it, or put a part of this text in accept (pve_upgrade_accept, pbs_server_upgrade_accept)"
 # A message ends with its color, or else before the next message or heading
 _MESSAGE = re.compile(
     r"^\0*(WARN|FAIL): (.+?)(?=^\0|^(?:PASS|SKIP|INFO|NOTICE|WARN|FAIL): |^= |^Checking |\Z)", re.MULTILINE | re.DOTALL
@@ -123,7 +123,7 @@ class Switch:
         found = self._checked(accept) if self.machine.path("/usr/share/doc/systemd-boot").exists() else ()
         if problems := [str(one) for one in found if not one.warning and "systemd-boot" in one.problem]:
             text = "\n".join(["The packages are upgraded, but this machine must not be rebooted yet.", *problems])
-            raise ProxmoxError(text, hint=f"{_ACCEPT}, and run the upgrade again.", changed=True)
+            raise ProxmoxError(text, hint=f"{_advise_accepting()}, and run the upgrade again.", changed=True)
 
     def _checked(self, accept: Sequence[str], *, check_mode: bool = False) -> Iterator[Finding]:
         for package, version in self.machine.packages(list(self.release.checks)).items():
@@ -149,7 +149,7 @@ class Switch:
                     serious = level == "WARN" and bool(_SERIOUS.search(text)) and not accepted
                     warning = (level == "WARN" and not serious) or accepted
                     # on a line of its own, so that a repair command at the end of the text can be copied
-                    problem = f"{text}\n{_ACCEPT}" if serious else text.rstrip(".")
+                    problem = f"{text}\n{_advise_accepting()}" if serious else text.rstrip(".")
                     yield Finding(command.words[0], problem, warning=warning, pending=outdated)
 
     def prepare(self) -> None:
@@ -242,3 +242,7 @@ def disable_additional(sources: Sources) -> None:
 
 def _signed(match: re.Match[str]) -> str:
     return f"deb [{' '.join(filter(None, [(match[1] or '').strip(), f'signed-by={_KEYRING}']))}] "
+
+
+def _advise_accepting() -> str:
+    return f"Repair it, or put a part of this text in {variables.mention('accept')}"

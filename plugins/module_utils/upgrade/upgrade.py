@@ -17,14 +17,13 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from ..apt import ceph_record, debian_versions, secure_boot
+from ..apt import ceph_record, secure_boot
 from ..apt.packages import Apt, booted_unfinished
 from ..cluster import qdevice
 from ..cluster.corosync import parse_conf
 from ..cluster.membership import LOCAL_CONF
-from ..core import identifiers
 from ..core.effects import Change, Declared
-from ..core.errors import InputError, ProxmoxError, Timeout
+from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
 from ..hardware import nic_pins
 from ..host import kernel_pin
@@ -33,24 +32,12 @@ from ..lease.lock import held
 from ..machine.commands import SYSTEMCTL
 from ..machine.machine import Machine, require_root
 from . import downloads
-from .release import RELEASES, begun
-from .updates import versions
+from .options import UpgradeOptions
+from .release import begun
 from .updates.installation import Installation
 
 if TYPE_CHECKING:
     from ..definitions.running_module import RunningModule
-
-ARGUMENTS: dict[str, Any] = {
-    "release": {"type": "str", "choices": list(RELEASES)},
-    "accept": {"type": "list", "elements": "str", "default": []},
-    "kernel": {"type": "str"},
-    "download_only": {"type": "bool", "default": False},
-    "finish_only": {"type": "bool", "default": False},
-    "versions": {"type": "list", "elements": "dict", "options": versions.OPTIONS},
-    "unlisted": {"type": "str", "choices": ["keep", "upgrade"], "default": "keep"},
-    "only": {"type": "list", "elements": "str", "default": []},
-    "timeout": {"type": "int", "default": 1800},
-}
 
 # They are only loaded at boot
 _BOOTED = re.compile(r"((proxmox|pve)-kernel-\d.*|linux-image-\d.*|(intel|amd64)-microcode)(:\w+)?")
@@ -60,31 +47,29 @@ _INFO = "/var/lib/dpkg/info"
 _QDEVICE = "corosync-qdevice"
 
 
-def converge(module: RunningModule) -> dict[str, Any]:
+def upgrade_node(module: RunningModule, options: UpgradeOptions) -> dict[str, Any]:
     require_root()
     machine = Machine()
-    for name in module.params["only"]:
-        identifiers.require("only", name, debian_versions.NAME, "a package name")
-    if module.params["only"] and module.params["release"]:
-        raise InputError("only: single packages cannot be upgraded to another release.")
     # the cluster's services may not run until an interrupted installation is finished
-    is_locked = not (module.check_mode or module.params["finish_only"])
+    is_locked = not (module.check_mode or options.finish_only)
     with (
         held(machine, f"upgrade of {machine.hostname}") if is_locked else contextlib.nullcontext(),
         tempfile.TemporaryDirectory(prefix="baremetal-proxmox-") as scratch,
     ):
-        installation = Installation(module, Apt(machine, Deadline(module.params["timeout"])), Path(scratch))
-        if module.params["finish_only"]:
+        installation = Installation(module, options, Apt(machine, Deadline(options.timeout)), Path(scratch))
+        if options.finish_only:
             finished = machine.dpkg_unfinished() if module.check_mode else installation.finish()
             return Declared({"changed": finished}, Change("finish", "interrupted package installations"))
-        if module.params["download_only"]:
-            return downloads.converge(module, installation)
-        return _converge(module, machine, installation)
+        if options.download_only:
+            return downloads.download(module, installation)
+        return _install(module, options, machine, installation)
 
 
-def _converge(module: RunningModule, machine: Machine, installation: Installation) -> dict[str, Any]:
+def _install(
+    module: RunningModule, options: UpgradeOptions, machine: Machine, installation: Installation
+) -> dict[str, Any]:
     ceph_record.require_finished(machine)
-    _require_pin(machine, module.params["kernel"])
+    _require_pin(machine, options.kernel)
     unfinished = machine.dpkg_unfinished() or bool(begun(machine))
     if not module.check_mode:
         installation.finish()
@@ -92,7 +77,7 @@ def _converge(module: RunningModule, machine: Machine, installation: Installatio
     if not module.check_mode and (unfinished or any(one["name"] == _QDEVICE for one in plan.packages)):
         _start_qdevice(machine)
     # a machine of which only some packages are upgraded is not ours to reboot
-    is_whole = not module.params["only"]
+    is_whole = not options.only
     reasons = list(reboot_reasons(machine)) if is_whole else []
     if module.check_mode and is_whole:
         reasons += [f"{one['name']} {one['to']}" for one in plan.packages if _is_booted(machine, one["name"])]

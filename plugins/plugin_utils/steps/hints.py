@@ -12,8 +12,6 @@ from .context import Data
 
 # For options that only the command line sets, or that have no variable
 PHRASES = {
-    "set quorum: false (pve_upgrade_quorum)": "set pve_upgrade_quorum: false",
-    "the option guests, or pve_upgrade_guests in the inventory": "pve_upgrade_guests",
     ", or the option protocol": "",
     "Set serial to": "Set pve_install_serial to",
 }

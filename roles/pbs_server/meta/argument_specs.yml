@@ -161,11 +161,13 @@ argument_specs:
         description: >-
           For C(playbooks/upgrade.yml): upgrade Proxmox Backup Server 3 to this release. By default, servers stay within their
           release.
-      pbs_server_upgrade_accept:
+      pbs_server_upgrade_accept:  # generated
         type: list
         elements: str
         default: []
-        description: C(pbs3to4) failures to ignore. Each entry is a substring of the message.
+        description: Findings of Proxmox's check (C(pve8to9) or C(pbs3to4)) that do not matter. Each entry is a part of
+          their text, such as V(VM.Monitor). Besides failures, those warnings stop the upgrade after which the machine may
+          not boot, or a guest may not start or have no network.
       pbs_server_recover:
         type: str
         version_added: 0.3.0

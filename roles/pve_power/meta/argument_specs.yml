@@ -7,16 +7,17 @@ argument_specs:
       - Stops HA, the guests, Ceph and the nodes in this order. With C(tasks_from=startup), it starts them again.
       - Run it on all nodes at once, as C(playbooks/shutdown.yml) and C(playbooks/startup.yml) do.
     options:
-      pve_power_confirm:
+      pve_power_confirm:  # generated
         type: str
-        description: Name of the cluster, or of a standalone node. A shutdown requires it as an extra variable.
-      pve_power_force:
+        description: Name of the cluster, or of a standalone node. A shutdown requires it, except in check mode. Playbooks
+          only take it as an extra variable.
+      pve_power_force:  # generated
         type: list
         elements: int
         default: []
-        description: >-
-          VMIDs of guests that may be stopped forcibly if they are paused or do not shut down in time. They lose unsaved data.
-      pve_power_skip:
+        description: VMIDs of guests that may be stopped forcibly if they are paused or do not shut down in time. They lose
+          unsaved data.
+      pve_power_skip:  # generated
         type: list
         elements: int
         default: []

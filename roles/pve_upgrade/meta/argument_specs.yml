@@ -10,13 +10,13 @@ argument_specs:
         type: int
         choices: [9]
         description: Upgrade Proxmox VE 8 to this release. By default, nodes stay within their release.
-      pve_upgrade_accept:
+      pve_upgrade_accept:  # generated
         type: list
         elements: str
         default: []
-        description: >-
-          C(pve8to9) findings to ignore. Each entry is a substring of the message, such as V(VM.Monitor). See
-          O(baremetal.proxmox.node_upgrade#module:accept).
+        description: Findings of Proxmox's check (C(pve8to9) or C(pbs3to4)) that do not matter. Each entry is a part of
+          their text, such as V(VM.Monitor). Besides failures, those warnings stop the upgrade after which the machine may
+          not boot, or a guest may not start or have no network.
       pve_upgrade_plan_file:
         type: str
         version_added: 0.7.0
@@ -30,14 +30,13 @@ argument_specs:
         default: false
         version_added: 0.7.0
         description: Whether C(upgrade.yml --check) fails if there is something to do, so that C(ansible-playbook) exits with 2.
-      pve_upgrade_unlisted:
+      pve_upgrade_unlisted:  # generated
         type: str
         choices: [keep, upgrade]
         default: keep
         version_added: 0.6.0
-        description: >-
-          What happens to packages that the approved plan does not list. With V(upgrade), they get their latest version, and
-          apt may add or remove them.
+        description: What happens to packages that the given versions, or the approved plan, do not list. With V(upgrade),
+          they get their latest version, and apt may add or remove them.
       pve_upgrade_remove_kernels:
         type: bool
         default: false
@@ -45,19 +44,22 @@ argument_specs:
         description: >-
           Remove old Proxmox kernels from nodes and backup servers after their upgrade. The running, the pinned and the two
           newest kernels always stay, see M(baremetal.proxmox.old_kernels).
-      pve_upgrade_guests:
+      pve_upgrade_guests:  # generated
         type: dict
         default: {}
-        description: >-
-          What may happen to running guests, by VMID, name, tag, or C(*) for all others: V(migrate), V(interrupt) or V(keep),
-          as in O(baremetal.proxmox.node_maintenance#module:guests). To preserve the order of the entries in AWX, write them
-          as a list.
-      pve_upgrade_quorum:
+        description: What may happen to running guests, by VMID, name, tag, or C(*) for all others. The first entry that
+          names a guest counts. AWX only preserves that order if the variable is written as a list. With V(migrate), the
+          default, a guest must not be interrupted. If it cannot be migrated live, such as a container or a VM with a PCI
+          device, nothing is changed. With V(interrupt), such a guest is restarted on another node. If it cannot move, it
+          is shut down until the end of the maintenance. With V(keep), it keeps running on the node, which must not be rebooted
+          then. The HA manager migrates its VMs anyway. For its containers, V(keep) is refused, because it would restart
+          them.
+      pve_upgrade_quorum:  # generated
         type: bool
         default: true
-        description: >-
-          Refuse to upgrade a node if the remaining nodes would lose quorum without it. Two nodes without a QDevice require
-          V(false).
+        description: Refuse the maintenance if the other nodes have no quorum without this one. With V(false), their guests
+          keep running, but the cluster cannot be changed until the node is back. Two nodes without a QDevice require it.
+          It has no effect with HA resources, because HA would restart the other node.
       pve_upgrade_reboot:
         type: str
         choices: [auto, never]
@@ -72,10 +74,11 @@ argument_specs:
         elements: str
         default: "{{ pve_ceph_health_accept | default([]) }}"
         description: Ceph health checks to ignore, such as V(POOL_NO_REDUNDANCY).
-      pve_upgrade_patience:
+      pve_upgrade_patience:  # generated
         type: int
         default: 600
-        description: Seconds to wait for running tasks, and for Ceph to be healthy, before and after the upgrade of a node.
+        description: Time in seconds to wait for running tasks, and for Ceph to be healthy, before and after the work on
+          a node.
       pve_upgrade_backup_max_age:
         type: str
         description: C(upgrade.yml) requires that every running guest has a backup younger than this, such as V(1d).

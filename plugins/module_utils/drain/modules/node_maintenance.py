@@ -11,17 +11,19 @@ from ansible.module_utils.basic import AnsibleModule
 from ...api.connection import Api
 from ...ceph.connection import Ceph
 from ...definitions.operation import Result
+from ...definitions.option import read_options
 from ...gate.on_cluster import OnCluster
 from ...machine.machine import Machine
-from ..converge import ARGUMENTS, converge
+from ..maintenance import change_maintenance
+from ..options import MaintenanceOptions
 
 
 class NodeMaintenance(OnCluster):
     module = "node_maintenance"
-    arguments = ARGUMENTS
+    options = MaintenanceOptions
 
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
-        return converge(module, api, machine, ceph)
+        return change_maintenance(module, read_options(MaintenanceOptions, module.params), api, machine, ceph)
 
     documentation = """
 short_description: Empty a node for maintenance, and bring its guests back
@@ -40,50 +42,6 @@ notes:
   - If a guest fails to leave, the module brings the others back and ends the maintenance that it has begun.
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  state:
-    description:
-      - V(present) starts the maintenance. When the module returns, the node is empty.
-      - V(absent) ends it, once the Ceph daemons of the node are back.
-  reason:
-    description: Why the node is in maintenance. Other runs show it, with the user and the time.
-  temporary:
-    description:
-      - The maintenance only serves the work of this playbook, so that the next run of C(upgrade.yml) may end it.
-      - With O(state=absent), only such a maintenance is ended. What an administrator has begun stays.
-  guests:
-    description:
-      - What may happen to running guests, by VMID, name, tag, or C(*) for all others. The first entry that names a guest counts.
-      - With V(migrate), the default, a guest must not be interrupted. If it cannot be migrated live, such as a container or a VM
-        with a PCI device, the module changes nothing.
-      - With V(interrupt), such a guest is restarted on another node. If it cannot move, it is shut down until the end of the
-        maintenance.
-      - With V(keep), it keeps running on the node, which must not be rebooted then. The HA manager migrates its VMs anyway.
-        For its containers, V(keep) is refused, because it would restart them.
-  quorum:
-    description:
-      - Refuse the maintenance if the other nodes have no quorum without this one.
-      - With V(false), their guests keep running, but the cluster cannot be changed until the node is back. Two nodes without a
-        QDevice require it. It has no effect with HA resources, because HA would restart the other node.
-  accept:
-    description: Health checks of Ceph that do not matter, such as V(POOL_NO_REDUNDANCY).
-  patience:
-    description: Time in seconds to wait for running tasks, and for Ceph to be healthy.
-  workers:
-    description:
-      - Most migrations at once from or to each node. V(1) handles all guests one after another.
-      - The default is the datacenter option C(max_workers). Without it, there are two if the migration network carries no link of
-        corosync, and otherwise one.
-    version_added: 0.5.0
-  pairs:
-    description:
-      - Lists of guests, by name or VMID, of which only one is restarted at a time. With V([]), there are no such guests.
-      - By default, this applies to all guests.
-    version_added: 0.5.0
-  timeout:
-    description:
-      - Time limit for each guest in seconds.
-      - To shut down, a guest has the C(down) time of its C(startup) option, or else at most 10 minutes.
 """
     examples = """
 - name: Empty the node

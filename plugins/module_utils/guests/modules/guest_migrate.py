@@ -10,19 +10,21 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ...api.connection import Api
 from ...definitions.operation import Result
+from ...definitions.option import read_options
 from ...resources.on_guests import OnGuests
 from ...resources.plain_vmids import TakesVmids
-from ..migration import ARGUMENTS, converge
+from ..migration import migrate_guests
+from ..options.operations import MigrateOptions
 
 
 class GuestMigrate(TakesVmids, OnGuests):
     module = "guest_migrate"
-    arguments = ARGUMENTS
+    options = MigrateOptions
     relations = {"mutually_exclusive": [("node", "all_of")]}
     shared = ("node",)
 
     def work(self, module: AnsibleModule, api: Api) -> Result:
-        return converge(module, api)
+        return migrate_guests(module, read_options(MigrateOptions, module.params), api)
 
     documentation = """
 short_description: Migrate guests to other nodes
@@ -39,40 +41,6 @@ notes:
   - A running guest also needs its bridges and its hook script there. Other doubts, such as a missing VLAN, another CPU model or
     too little space, cause a warning. See C(docs/placement.md).
   - A node in maintenance takes no guests.
-options:
-  guests:
-    description:
-      - Guests and their nodes. A guest waits for the earlier ones that leave its target.
-      - With O(node), an item can be a plain VMID, as in V([110, 120]).
-    suboptions:
-      vmid:
-        description: VMID of the guest.
-      node:
-        description: Node to migrate the guest to, unless O(node) names it.
-      storage:
-        description: Storage for local disks on the target. By default, they stay on the storage of the same name.
-  node:
-    description: Target of the O(guests) that name no node. Not valid with O(all_of).
-    version_added: 0.6.0
-  all_of:
-    description:
-      - Also migrate all other guests of this node, running or not, such as before its removal.
-      - Each guest goes to the suitable node that has allocated the smallest share of its memory.
-  restart:
-    description: Allow running containers to be restarted. They cannot be migrated live.
-  workers:
-    description:
-      - Most migrations at once from or to each node. V(1) handles all guests one after another.
-      - The default is the datacenter option C(max_workers). Without it, there are two if the migration network carries no link of
-        corosync, and otherwise one.
-    version_added: 0.5.0
-  pairs:
-    description:
-      - Lists of guests, by name or VMID, of which only one is restarted at a time. With V([]), there are no such guests.
-      - By default, this applies to all guests.
-    version_added: 0.5.0
-  timeout:
-    description: Time limit for each guest in seconds.
 """
     examples = """
 - name: Move two guests to another node

@@ -10,18 +10,20 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ...api.connection import Api
 from ...definitions.operation import Result
+from ...definitions.option import read_options
 from ...resources.on_guests import OnGuests
 from ...resources.plain_vmids import TakesVmids
-from ..rollback import ARGUMENTS, converge
+from ..options.operations import RollbackOptions
+from ..rollback import roll_back_guests
 
 
 class GuestRollback(TakesVmids, OnGuests):
     module = "guest_rollback"
-    arguments = ARGUMENTS
+    options = RollbackOptions
     shared = ("snapshot",)
 
     def work(self, module: AnsibleModule, api: Api) -> Result:
-        return converge(module, api)
+        return roll_back_guests(module, read_options(RollbackOptions, module.params), api)
 
     documentation = """
 short_description: Roll guests back to a snapshot
@@ -34,24 +36,6 @@ extends_documentation_fragment:
 notes:
   - All guests are checked before the first one is rolled back.
   - ZFS only rolls back to the latest snapshot. Remove later ones with M(baremetal.proxmox.guest_snapshot) first.
-options:
-  guests:
-    description: Guests to roll back. With O(snapshot), an item can be a plain VMID, as in V([110, 120]).
-    suboptions:
-      vmid:
-        description: VMID of the guest.
-      snapshot:
-        description: Name of the snapshot, unless O(snapshot) names it.
-      start:
-        description:
-          - Start the guest afterwards. By default, it is started if it was running before.
-          - A VM whose snapshot includes its RAM always runs afterwards.
-  snapshot:
-    description: Snapshot of the O(guests) that name none.
-    version_added: 0.6.0
-  allow_rollback:
-    description: VMIDs and names of the guests that may be rolled back, such as V(110 web). On a node, this
-      includes any other guest that has attached one of their volumes.
 """
     examples = """
 - name: Return to the state before the upgrade

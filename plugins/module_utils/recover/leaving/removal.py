@@ -23,17 +23,14 @@ from ...ceph.daemon_states import addresses_of
 from ...ceph.sparing import Daemons
 from ...ceph.verdicts import inactive
 from ...cluster.membership import Membership, await_quorum, corosync_status, read_membership
-from ...core import identifiers, wording
-from ...core.errors import InputError, ProxmoxError, Timeout
+from ...core import wording
+from ...core.errors import ProxmoxError, Timeout
 from ...core.findings import Finding, listed
 from ...core.reader import require_reader
 from ...core.wait import Deadline
-from ...definitions.changes import judge
 from ...drain.guests import Guests
 from ...drain.ha import HaMaintenance
 from ...gate.checks import advise_without_quorum
-from ...history import recording
-from ...lease.lock import held
 from ...lease.lost_node import advice
 from ...lease.record import Record
 from ...machine.files import write
@@ -41,10 +38,6 @@ from ...machine.machine import Machine
 from ...view.cluster import ClusterView
 from . import expected_votes, references, signs_of_life
 
-ARGUMENTS: dict[str, Any] = {
-    "name": {"type": "str", "required": True},
-    "ceph": {"type": "bool", "default": False},
-}
 _KEYS, _HOSTS = "/etc/pve/priv/authorized_keys", "/etc/pve/priv/known_hosts"
 _PASSING = re.compile("peering|activating")
 
@@ -276,22 +269,3 @@ class Removal:
         osds = self.daemons.osds if self.daemons else []
         found = [wording.entry({"action": "remove", "osd": number}, "remove", f"osd.{number}") for number in osds]
         return [*found, *(edit.summary() for edit in self.edits), wording.item("remove", f"node {self.node}")]
-
-
-def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
-    identifiers.require("name", module.params["name"], identifiers.NODE, f"a node name ({identifiers.NODE_MEANING})")
-    if module.params["name"] == machine.hostname:
-        raise InputError(f"name: a node cannot remove itself. Run the module on another node than {machine.hostname}.")
-    with (
-        contextlib.nullcontext()
-        if module.check_mode
-        else held(machine, f"removal of {module.params['name']}", alone=True)
-    ):
-        removal = Removal(api, machine, ceph, module.params["name"], module.params["ceph"])
-        if not removal.is_due:
-            return {"changed": False, "changes": []}
-        judge(module, removal.findings())
-        if not module.check_mode:
-            recording.announce(f"remove node {removal.node}")
-            removal.apply()
-    return {"changed": True, "changes": removal.summary()}

@@ -6,22 +6,41 @@
 
 from __future__ import annotations
 
+import contextlib
+
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.connection import Api
 from ...ceph.connection import Ceph
+from ...core.errors import InputError
+from ...definitions.changes import judge
 from ...definitions.operation import Result
+from ...definitions.option import read_options
 from ...gate.on_cluster import OnCluster
+from ...history import recording
+from ...lease.lock import held
 from ...machine.machine import Machine
-from ..leaving.removal import ARGUMENTS, converge
+from ..leaving.removal import Removal
+from ..options import RemoveOptions
 
 
 class NodeRemove(OnCluster):
     module = "node_remove"
-    arguments = ARGUMENTS
+    options = RemoveOptions
 
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
-        return converge(module, api, machine, ceph)
+        options = read_options(RemoveOptions, module.params)
+        if options.name == machine.hostname:
+            raise InputError(f"name: a node cannot remove itself. Run the module on another node than {options.name}.")
+        with contextlib.nullcontext() if module.check_mode else held(machine, f"removal of {options.name}", alone=True):
+            removal = Removal(api, machine, ceph, options.name, options.ceph)
+            if not removal.is_due:
+                return {"changed": False, "changes": []}
+            judge(module, removal.findings())
+            if not module.check_mode:
+                recording.announce(f"remove node {removal.node}")
+                removal.apply()
+        return {"changed": True, "changes": removal.summary()}
 
     documentation = """
 short_description: Remove a node from its cluster
@@ -39,13 +58,6 @@ notes:
   - For a dead node, C(playbooks/recover.yml) does more. It recovers the guests first, and can keep the node's OSDs.
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  name:
-    description: Name of the node to remove.
-  ceph:
-    description:
-      - Also remove the OSDs, the monitor, the manager, the metadata server and the object gateway of a dead node from Ceph.
-      - The module refuses to do so if the other OSDs do not have all data.
 """
     examples = """
 - name: Remove a dead node that has no guests, with its Ceph daemons

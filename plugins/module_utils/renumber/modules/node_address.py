@@ -10,24 +10,21 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ...api.connection import Api
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...gate.converge import connect_locally
 from ...machine.machine import Machine, require_root
+from ..options import AddressOptions
 from ..own_address import Move
 
 
 class NodeAddress(Operation):
     module = "node_address"
-    arguments = {
-        "fqdn": {"type": "str", "required": True},
-        "address": {"type": "str", "required": True},
-        "patience": {"type": "int", "default": 600},
-    }
+    options = AddressOptions
     lock = True
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
-        fqdn, address, patience = (module.params[name] for name in ("fqdn", "address", "patience"))
-        move = Move(Machine(), lambda: Api(connect_locally()), fqdn, address, patience)
+        move = Move(Machine(), lambda: Api(connect_locally()), read_options(AddressOptions, module.params))
         return move.run(check_mode=module.check_mode)
 
     documentation = """
@@ -41,13 +38,6 @@ description:
 notes:
   - Run it on one node at a time. It does not change interfaces or corosync links.
 extends_documentation_fragment: [baremetal.proxmox.node]
-options:
-  fqdn:
-    description: Name of the node, with its domain if it has one.
-  address:
-    description: The new address, which an interface of the node must have.
-  patience:
-    description: Time in seconds to wait for tasks, HA and quorum.
 seealso:
   - module: baremetal.proxmox.node_network
 """

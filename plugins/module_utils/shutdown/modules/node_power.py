@@ -15,29 +15,28 @@ from ...api.connection import Api
 from ...ceph.connection import Ceph
 from ...core.wait import Deadline
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.machine import Machine, require_root
 from ..node import Node
+from ..options import NodePowerOptions
 
 
 class NodePower(Operation):
     module = "node_power"
-    arguments = {
-        "state": {"type": "str", "choices": ["held", "idle", "off", "ready", "released"], "required": True},
-        "accept": {"type": "list", "elements": "str", "default": []},
-        "patience": {"type": "int", "default": 900},
-    }
+    options = NodePowerOptions
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
+        options = read_options(NodePowerOptions, module.params)
         machine, ceph = Machine(), None
-        if module.params["state"] == "ready" and machine.has_proxmox and not module.check_mode:
+        if options.state == "ready" and machine.has_proxmox and not module.check_mode:
             # SSH answers earlier, and Ceph's configuration is in there
-            Deadline(module.params["patience"]).until(
+            Deadline(options.patience).until(
                 "/etc/pve to be mounted", lambda: (machine.lstat("/etc/pve/local") is not None, None)
             )
             ceph = Ceph.from_module(module)
         with contextlib.closing(ceph) if ceph else contextlib.nullcontext():
-            return Node(module, machine, lambda: Api(Client.local(reads=True)), ceph).run()
+            return Node(module, options, machine, lambda: Api(Client.local(reads=True)), ceph).run()
 
     documentation = """
 short_description: Prepare a node for the shutdown of its cluster, and turn it off
@@ -47,18 +46,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
-options:
-  state:
-    description:
-      - V(held) keeps the node from starting guests at boot while the cluster has the record of a shutdown.
-      - V(idle) stops the job scheduler, C(pvestatd) and object gateways, and unmounts CephFS storages.
-      - V(off) shuts the machine down. The module returns before that.
-      - V(ready) waits until the node has booted and its OSDs are up. Without a reboot, it starts what V(idle) has stopped.
-      - V(released) undoes V(held).
-  accept:
-    description: Health checks of Ceph that do not matter. With V(OSD_DOWN), V(ready) does not wait for OSDs.
-  patience:
-    description: Time in seconds to wait for services and OSDs.
 """
     examples = """
 - name: Turn off a node of a stopped cluster

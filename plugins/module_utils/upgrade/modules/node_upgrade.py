@@ -9,16 +9,18 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
-from ..upgrade import ARGUMENTS, converge
+from ...definitions.option import read_options
+from ..options import UpgradeOptions
+from ..upgrade import upgrade_node
 
 
 class NodeUpgrade(Operation):
     module = "node_upgrade"
-    arguments = ARGUMENTS
+    options = UpgradeOptions
     lock = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        return upgrade_node(module, read_options(UpgradeOptions, module.params))
 
     documentation = """
 short_description: Upgrade all packages of a node
@@ -38,58 +40,6 @@ notes:
   - Use M(baremetal.proxmox.node_maintenance) before, so that no guest is running on the node.
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  release:
-    description:
-      - Code name of the Debian release to upgrade to.
-      - Before that, the module runs Proxmox's own check (C(pve8to9 --full) or C(pbs3to4 --full)), and tries whether the new
-        repositories have all packages. Failures end it before anything is changed, apart from updates within the old release.
-      - All enabled repositories of the old release are switched, and network cards keep their names.
-  accept:
-    description:
-      - Findings of Proxmox's check that do not matter. Each entry is a part of their text.
-      - Besides failures, those warnings end the module after which the machine may not boot, or a guest may not start or have
-        no network.
-  kernel:
-    description:
-      - The kernel that has to be pinned, or V(latest) for none. Otherwise, the module fails before it changes anything.
-      - With a pin, whoever has set it, a newer kernel is installed, but is no reason for a reboot.
-    version_added: 0.3.0
-  download_only:
-    description:
-      - Only download the packages, and return only RV(downloaded) and RV(cached). With O(release), the sources of the node stay
-        as they are.
-      - With O(versions), the packages and their lists are also kept in C(/var/cache/baremetal-proxmox-upgrade) until they are
-        installed, so the installation needs no mirror.
-    version_added: 0.5.0
-  finish_only:
-    description: Only finish an interrupted installation. With O(versions), its missing dependencies get these versions.
-    version_added: 0.6.0
-  versions:
-    description:
-      - The versions to install, as RV(versions) has them. By default, the latest ones.
-      - The module fails before it installs anything if a version is not available, if apt would keep it back, or if apt would
-        install or remove anything else.
-      - A package that is held, pinned to an older version, or already newer keeps its version, with a warning.
-      - A listed package that is not installed is only installed if another one needs it.
-    version_added: 0.6.0
-    suboptions:
-      release:
-        description: Code name of the Debian release. An upgrade with O(release) has one entry for each of the two releases.
-      packages:
-        description: The version of each package after the upgrade.
-      previous:
-        description:
-          - The earlier version of each package that changes, or null for a new one, which then has to be available.
-          - A package that is not in O(versions[].packages) may be removed.
-  unlisted:
-    description: With V(upgrade), packages that O(versions) does not list get their latest version, and may be added or removed.
-    version_added: 0.6.0
-  only:
-    description: Install or upgrade only these packages and what they need. RV(reboot_required) is then empty.
-    version_added: 0.6.0
-  timeout:
-    description: Seconds to wait for other installations.
 """
     examples = """
 - name: Upgrade the node

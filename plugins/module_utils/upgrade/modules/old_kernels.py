@@ -9,16 +9,18 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
-from ..updates.kernels import ARGUMENTS, converge
+from ...definitions.option import read_options
+from ..options import KernelOptions
+from ..updates.kernels import remove_old_kernels
 
 
 class OldKernels(Operation):
     module = "old_kernels"
-    arguments = ARGUMENTS
+    options = KernelOptions
     lock = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        return remove_old_kernels(module, read_options(KernelOptions, module.params))
 
     documentation = """
 short_description: Remove old Proxmox kernels
@@ -31,22 +33,6 @@ notes:
   - The module is refused while another run holds the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  only:
-    description: Remove no other packages than these, such as the keys of RV(removed) from an earlier call in check mode.
-  versions:
-    description: In check mode, predict the removal after an upgrade to RV(baremetal.proxmox.node_upgrade#module:versions).
-    suboptions:
-      release:
-        description: Code name of the Debian release.
-      packages:
-        description: The version of each package after the upgrade.
-      previous:
-        description: The earlier version of each package that changes.
-  rebooted:
-    description: In check mode, predict the removal after a reboot into the pinned or the newest kernel.
-  timeout:
-    description: Seconds to wait for other installations.
 """
     examples = """
 - name: Remove old kernels

@@ -14,9 +14,11 @@ from ...apt.packages import FIX, RENAMES_NICS, Apt
 from ...core.errors import InputError, ProxmoxError
 from ...core.reader import require_reader
 from ...definitions.changes import judge
+from ...definitions.option import as_arguments
 from ...hardware import nic_pins
 from ...history import recording
 from ...machine.commands import Command
+from ..options import UpgradeOptions
 from ..release import RELEASES, Switch, begun, running_release
 from . import headers, offers, stock
 from .simulation import Base, PackageChanges
@@ -29,20 +31,21 @@ if TYPE_CHECKING:
 class Installation:
     """One call of C(node_upgrade). C(reached): the versions after each stage that it has made or predicted."""
 
-    def __init__(self, module: RunningModule, apt: Apt, scratch: Path) -> None:
+    def __init__(self, module: RunningModule, options: UpgradeOptions, apt: Apt, scratch: Path) -> None:
         self.module, self.apt, self.machine, self.scratch = module, apt, apt.machine, scratch
+        self.options = options
         self.reached: list[Versions] = []
         self.fixed: offers.Fixed | None = None
-        given, only = module.params["versions"], module.params["only"]
+        given, only = options.versions, options.only
         if given is not None or only:
-            versions = None if given is None else [Versions.parse(entry) for entry in given]
-            unlisted = module.params["unlisted"] == "upgrade"
+            versions = None if given is None else [Versions.parse(as_arguments(entry)) for entry in given]
+            unlisted = options.unlisted == "upgrade"
             self.fixed = offers.Fixed(apt, versions, scratch, module.warn, unlisted, only, module.check_mode)
 
     def find_switch(self) -> Switch | None:
         """Return the way to the next release, if the machine has to go it."""
-        name = begun(self.machine) or self.module.params["release"]
-        if not name or self.module.params["only"]:
+        name = begun(self.machine) or self.options.release
+        if not name or self.options.only:
             self._require_no_planned_switch()
             return None
         switch = Switch(self.machine, RELEASES[name])
@@ -124,7 +127,7 @@ class Installation:
 
     def _require_headers(self, base: Base, offer: offers.Offer) -> None:
         """Whoever names single packages gets only those."""
-        found = headers.check_new_kernels(base.packages, offer.changes, refuse=not self.module.params["only"])
+        found = headers.check_new_kernels(base.packages, offer.changes, refuse=not self.options.only)
         judge(self.module, list(found))
 
     def _predict(self, base: Base, offer: offers.Offer) -> Base:
@@ -136,7 +139,7 @@ class Installation:
         self.apt.check("cannot upgrade the packages", offer.installation)
 
     def _switch(self, switch: Switch, base: Base) -> PackageChanges:
-        accept = [text for text in self.module.params["accept"] if text.strip()]
+        accept = [text for text in self.options.accept if text.strip()]
         judge(self.module, switch.findings(accept, check_mode=self.module.check_mode))
         offer = self._offer_release(switch, base)
         self.reached.append(Versions.after(switch.release.name, base.packages, offer.changes))

@@ -16,55 +16,47 @@ from typing import TYPE_CHECKING, Any
 
 from ...apt import debian_versions
 from ...apt.packages import UPGRADE, Apt
-from ...core import identifiers
 from ...core.effects import Change, Declared
 from ...core.errors import InputError, ProxmoxError
 from ...core.findings import listed
 from ...core.reader import require_reader
 from ...core.wait import Deadline
+from ...definitions.option import as_arguments
 from ...history import recording
 from ...host import kernel_pin
 from ...lease.lock import held
 from ...machine.commands import Command
 from ...machine.machine import Machine, require_root
+from ..options import KernelOptions
 from .headers import PACKAGE
 from .installed import Package, read_installed
 from .simulation import EXACT_NAMES, simulate
-from .versions import OPTIONS, Versions
+from .versions import Versions
 
 if TYPE_CHECKING:
     from ...definitions.running_module import RunningModule
-
-ARGUMENTS: dict[str, Any] = {
-    "only": {"type": "list", "elements": "str"},
-    "versions": {"type": "list", "elements": "dict", "options": OPTIONS, "default": []},
-    "rebooted": {"type": "bool", "default": False},
-    "timeout": {"type": "int", "default": 1800},
-}
 
 _CHOICES = (kernel_pin.PIN, "/etc/kernel/next-boot-pin", "/etc/kernel/proxmox-boot-manual-kernels")
 _SIMULATE = ("apt-get", "--simulate", *EXACT_NAMES, "purge")
 _PURGE = (*UPGRADE.words[:-1], *EXACT_NAMES, "purge")
 
 
-def converge(module: RunningModule) -> dict[str, Any]:
+def remove_old_kernels(module: RunningModule, options: KernelOptions) -> dict[str, Any]:
     require_root()
-    machine, params = Machine(), module.params
-    for name in params["only"] or ():
-        identifiers.require("only", name, debian_versions.NAME, "a package name")
-    is_forecast = bool(params["versions"] or params["rebooted"])
+    machine = Machine()
+    is_forecast = bool(options.versions or options.rebooted)
     if is_forecast and not module.check_mode:
         raise InputError("versions and rebooted are only valid in check mode.")
     with contextlib.nullcontext() if module.check_mode else held(machine, f"removal of kernels on {machine.hostname}"):
         packages = read_installed(machine)
-        for entry in params["versions"]:
-            packages = _after(packages, Versions.parse(entry))
+        for entry in options.versions:
+            packages = _after(packages, Versions.parse(as_arguments(entry)))
         needed = _list_chosen(machine)
-        if not params["rebooted"]:
+        if not options.rebooted:
             needed.append(kernel_pin.running(machine))
-        names = list_removable(packages, needed, params["only"])
+        names = list_removable(packages, needed, options.only)
         if names and not is_forecast:
-            _purge(Apt(machine, Deadline(params["timeout"])), names, check=module.check_mode)
+            _purge(Apt(machine, Deadline(options.timeout)), names, check=module.check_mode)
     removed = {name: packages[name].version for name in names}
     result = {"changed": bool(names), "removed": removed, "diff": {"before": removed, "after": {}}}
     return Declared(result, Change("remove", listed(names), old=removed))

@@ -16,11 +16,6 @@ from ...core.errors import InputError
 from .installed import Package
 from .simulation import PackageChanges
 
-OPTIONS: dict[str, Any] = {
-    "release": {"type": "str", "required": True},
-    "packages": {"type": "dict", "required": True},
-    "previous": {"type": "dict", "default": {}},
-}
 _RELEASE = re.compile(r"[a-z]+")
 
 

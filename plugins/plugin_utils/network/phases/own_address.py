@@ -11,7 +11,9 @@ from collections.abc import Collection, Iterator
 from ....module_utils.core.effects import Change
 from ....module_utils.machine.hosts_file import is_loopback, parse_address
 from ....module_utils.network.interfaces.address_checks import addresses
+from ....module_utils.renumber.options import AddressOptions
 from ...apt.debian import PVE
+from ...inventory.values import arguments
 from ...steps.context import Host
 from ...steps.model import Call, Problem, Work
 
@@ -55,7 +57,7 @@ def _call(host: Host) -> Call:
     """If the name has both families, Proxmox VE may stay with the other one."""
     wanted, kept = get_wanted(host), _find_kept(host)
     used = kept if kept and (":" in kept) != (":" in wanted) else wanted
-    return Call({"fqdn": PVE.fqdn(host), "address": wanted}, list(_list_changes(host, used)))
+    return Call(arguments(AddressOptions, fqdn=PVE.fqdn(host), address=wanted), list(_list_changes(host, used)))
 
 
 def catch_up(host: Host) -> Work:

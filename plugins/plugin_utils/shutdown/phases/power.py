@@ -9,9 +9,11 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Literal
 
 from ....module_utils.core.effects import Change
 from ....module_utils.core.findings import listed
+from ....module_utils.shutdown.options import ClusterPowerOptions, NodePowerOptions, NodeState
 from ...apt import debian
 from ...install.phases import install
 from ...steps import members
@@ -52,18 +54,24 @@ def _expected(host: Host) -> bool:
     return host.name not in host.values["pve_power_offline"]
 
 
-def _limits(host: Host) -> Data:
-    return host.values.pick(accept="pve_power_ceph_accept", patience="pve_power_timeout")
+def _machine(host: Host, state: NodeState) -> Call:
+    accept, patience = host.values["pve_power_ceph_accept"], host.values["pve_power_timeout"]
+    return Call(host.values.fill("pve_power", NodePowerOptions, state=state, accept=accept, patience=patience))
 
 
-def _machine(host: Host, state: str) -> Call:
-    return Call({"state": state, **_limits(host)})
-
-
-def _cluster(host: Host, state: str, **options: object) -> Call:
-    names = host.values["pve_power_offline"]
-    offline = [host.run.host(name).values["pve_host_name"] if host.run.knows(name) else name for name in names]
-    return Call({"state": state, "offline": offline, **_limits(host), **options})
+def _cluster(host: Host, state: Literal["stopped", "started"]) -> Call:
+    names, stops = host.values["pve_power_offline"], state == "stopped"
+    options = host.values.fill(
+        "pve_power",
+        ClusterPowerOptions,
+        state=state,
+        nodes=[one.result(_FOUND)["hostname"] for one in _nodes(host) if _up(one)] if stops else None,
+        offline=[host.run.host(name).values["pve_host_name"] if host.run.knows(name) else name for name in names],
+        controller_macs=_own_macs() if stops else [],
+        accept=host.values["pve_power_ceph_accept"],
+        patience=host.values["pve_power_timeout"],
+    )
+    return Call(options)
 
 
 def has_bmc(host: Host) -> bool:
@@ -156,9 +164,7 @@ def _own_macs() -> list[str]:
 @SHUTDOWN.step("cluster_power")
 def cluster(host: Host) -> Work:
     if _leads(host):
-        nodes = [one.result(_FOUND)["hostname"] for one in _nodes(host) if _up(one)]
-        given = host.values.pick(confirm="pve_power_confirm", force="pve_power_force")
-        yield _cluster(host, "stopped", nodes=nodes, controller_macs=_own_macs(), **given)
+        yield _cluster(host, "stopped")
 
 
 @SHUTDOWN.step("cluster_power", reads=True)
@@ -279,7 +285,7 @@ def ready(host: Host) -> Work:
 @STARTUP.step("cluster_power")
 def guests(host: Host) -> Work:
     if _leads(host):
-        yield _cluster(host, "started", skip=host.values["pve_power_skip"])
+        yield _cluster(host, "started")
 
 
 @STARTUP.step("host_connection", reads=True)

@@ -7,15 +7,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, Literal
 
 from ....module_utils.core.effects import INTERRUPTS, Change
 from ....module_utils.core.findings import Finding, listed
 from ....module_utils.core.grouping import some
 from ....module_utils.definitions.changes import refuse
+from ....module_utils.drain.options import MaintenanceOptions
+from ....module_utils.upgrade.options import KernelOptions, UpgradeOptions
 from ...apt import debian
 from ...hooks.phases import hooks
 from ...inventory.raw import plain
+from ...inventory.values import arguments
 from ...steps import gate
 from ...steps.context import Data, Host
 from ...steps.model import Call, Note, Phase, Problem, Work
@@ -87,20 +90,25 @@ def variables(host: Host) -> Work:
             yield Problem(f"{finding}.")
 
 
-def _options(host: Host, role: str) -> dict[str, Any]:
+def _options(host: Host, role: str) -> Any:
     if role == saved_plan.GATEWAY:
-        return {"only": ["radosgw"]}
+        return arguments(UpgradeOptions, only=["radosgw"])
     prefix, kernel = _VARIABLES[role]
-    release = {"release": "trixie"} if f"{prefix}_to" in host.values else {}
-    return {**release, "accept": host.values[f"{prefix}_accept"], **host.values.pick(kernel=kernel)}
+    is_switch = f"{prefix}_to" in host.values
+    options = host.values.fill(
+        prefix, UpgradeOptions, release="trixie" if is_switch else None, kernel=host.values.get(kernel)
+    )
+    # it only applies to an approved plan, and not to the versions that the search has found
+    options.pop("unlisted", None)
+    return options
 
 
 def _search(host: Host, role: str) -> Work:
     """For the latest versions, or for the approved ones."""
     options = _options(host, role)
     if approved := read_approved(host):
-        options["versions"] = [entry.as_dict() for entry in approved.for_host(host.name, role).versions]
-        options["unlisted"] = host.values["pve_upgrade_unlisted"]
+        versions: list[Any] = [entry.as_dict() for entry in approved.for_host(host.name, role).versions]
+        options |= arguments(UpgradeOptions, versions=versions, unlisted=host.values["pve_upgrade_unlisted"])
         if host.name not in approved.hosts[role]:
             yield Note(
                 f"{host.name} is not in the approved plan, and gets the versions of {listed(approved.hosts[role])}"
@@ -108,9 +116,12 @@ def _search(host: Host, role: str) -> Work:
     yield Call(options)
 
 
-def _fixed(host: Host, role: str, **more: bool) -> Work:
+def _fixed(host: Host, role: str, more: Data | None = None) -> Work:
     """For the versions that the search has found."""
-    yield Call({**_options(host, role), "versions": found(host)["versions"], **more})
+    options = _options(host, role)
+    options |= arguments(UpgradeOptions, versions=found(host)["versions"])
+    options |= more or {}
+    yield Call(options)
 
 
 def _kernel_options(host: Host, role: str) -> dict[str, Any] | None:
@@ -118,7 +129,8 @@ def _kernel_options(host: Host, role: str) -> dict[str, Any] | None:
     if not host.values["pve_upgrade_remove_kernels"] or role == saved_plan.GATEWAY:
         return None
     approved = read_approved(host)
-    return {"only": list(approved.for_host(host.name, role).kernels)} if approved else {}
+    only = list(approved.for_host(host.name, role).kernels) if approved else None
+    return dict(arguments(KernelOptions, only=only))
 
 
 def _downloads_early(host: Host) -> bool:
@@ -147,14 +159,18 @@ def _limits(host: Host) -> dict[str, Any]:
     return dict(host.values.pick(accept="pve_upgrade_ceph_accept", patience="pve_upgrade_patience"))
 
 
-def _maintenance(host: Host, **options: object) -> Call:
-    pairs = [list(pair["guests"]) for pair in host.values.get("pve_guest_pairs", ())]
-    together = {"pairs": pairs, **host.values.pick(workers="pve_guest_workers")}
-    return Call({"reason": "upgrade", "temporary": True, **_limits(host), **together, **options})
-
-
-def _drain(host: Host) -> Call:
-    return _maintenance(host, **host.values.pick(guests="pve_upgrade_guests", quorum="pve_upgrade_quorum"))
+def _maintenance(host: Host, state: Literal["present", "absent"] = "present") -> Call:
+    options = host.values.fill(
+        "pve_",
+        MaintenanceOptions,
+        state=state,
+        reason="upgrade",
+        temporary=True,
+        accept=host.values["pve_upgrade_ceph_accept"],
+        pairs=[list(pair["guests"]) for pair in host.values.get("pve_guest_pairs", ())],
+        workers=host.values.get("pve_guest_workers"),
+    )
+    return Call(options)
 
 
 def _automatic(host: Host) -> bool:
@@ -189,7 +205,7 @@ def look(host: Host) -> Work:
 @PHASE.step("node_upgrade")
 def finish(host: Host) -> Work:
     if found(host)["unfinished"]:
-        yield from _fixed(host, saved_plan.NODE, finish_only=True)
+        yield from _fixed(host, saved_plan.NODE, arguments(UpgradeOptions, finish_only=True))
 
 
 def _names_at_risk(host: Host) -> list[str]:
@@ -222,7 +238,7 @@ def others(host: Host) -> Work:
 def kernel_forecast(host: Host) -> Work:
     options = _kernel_options(host, role_of(host)) if found(host) else None
     if options is not None:
-        yield Call({**options, "versions": found(host)["versions"], "rebooted": would_reboot(host)})
+        yield Call(options | arguments(KernelOptions, versions=found(host)["versions"], rebooted=would_reboot(host)))
 
 
 @PHASE.step("guest_backup", once=True)
@@ -236,14 +252,14 @@ def backups(host: Host) -> Work:
 @PHASE.step("node_upgrade")
 def download(host: Host) -> Work:
     if role_of(host) == saved_plan.NODE and _downloads_early(host):
-        yield from _fixed(host, saved_plan.NODE, download_only=True)
+        yield from _fixed(host, saved_plan.NODE, arguments(UpgradeOptions, download_only=True))
 
 
 @PHASE.step("node_upgrade")
 def download_others(host: Host) -> Work:
     """On backup servers and object gateways."""
     if role_of(host) != saved_plan.NODE and _downloads_early(host):
-        yield from _fixed(host, role_of(host), download_only=True)
+        yield from _fixed(host, role_of(host), arguments(UpgradeOptions, download_only=True))
 
 
 @PHASE.decision
@@ -282,7 +298,7 @@ def confirm(host: Host) -> Work:
     """Before the drain, because hours may have passed. It only needs the mirror if the packages are not on the node yet."""
     gave_way = host.answer("upgrade.download").get("cached") is False
     if found(host)["packages"] and not (gave_way or host.run.check_mode):
-        yield from _fixed(host, saved_plan.NODE, download_only=True)
+        yield from _fixed(host, saved_plan.NODE, arguments(UpgradeOptions, download_only=True))
 
 
 @PHASE.step("packages")
@@ -296,14 +312,14 @@ def libraries(host: Host) -> Work:
 def drain_forecast(host: Host) -> Work:
     """On all nodes at once, so that a preview names every guest that is in the way."""
     if host.run.check_mode and found(host) and (has_packages(host) or would_reboot(host)):
-        yield _drain(host)
+        yield _maintenance(host)
 
 
 @PHASE.step("node_maintenance", reads=True)
 def obstacles(host: Host) -> Work:
     """In check mode. A node that only lacks its reboot is not emptied if a guest has to stay anyway."""
     if not has_packages(host) and host.result(_FOUND)["reboot_required"] and _automatic(host):
-        yield _drain(host)
+        yield _maintenance(host)
 
 
 @PHASE.decision
@@ -316,7 +332,7 @@ def drain(host: Host) -> Work:
     if refusals := refuse_reboot(host):
         yield from refusals
     else:
-        yield _drain(host)
+        yield _maintenance(host)
 
 
 @PHASE.step("node_upgrade")

@@ -16,7 +16,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api import conne
 from ansible_collections.baremetal.proxmox.plugins.module_utils.control import power, settling, start_order
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.drain import converge, drain, ha
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain import drain, ha
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain import maintenance as drain_maintenance
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import move
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.reading import existing
@@ -57,7 +58,7 @@ def fixture_clock(api, _machine, monkeypatch):  # noqa: F811
                 manager.turn(node)
 
     clock.sleep = sleep
-    for module in (checks, connection, converge, drain, ha, move, existing, power, settling):
+    for module in (checks, connection, drain_maintenance, drain, ha, move, existing, power, settling):
         monkeypatch.setattr(module, "Deadline", functools.partial(Deadline, clock=lambda: clock.now, sleep=sleep))
     # the environment says which node answers
     monkeypatch.setattr(peers, "ThreadPoolExecutor", lambda max_workers: ThreadPoolExecutor(1))

@@ -10,8 +10,10 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ProxmoxError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import read_options
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import migration
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.options.operations import MigrateOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_many_guests import (
     DISK,
@@ -57,7 +59,8 @@ def first_task_ends(estate, monkeypatch, kind, status, log, effect=lambda: None)
 
 def migrate(estate):
     params = {"guests": [{"vmid": 100, "node": "pve2"}], "all_of": None, "restart": True, "timeout": 600}
-    migration.converge(SimpleNamespace(params=params, check_mode=False, warn=pytest.fail), Api(Client(estate)))
+    module = SimpleNamespace(check_mode=False, warn=pytest.fail)
+    migration.migrate_guests(module, read_options(MigrateOptions, params), Api(Client(estate)))
 
 
 def freed(estate):

@@ -12,8 +12,10 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import progress
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import read_options
 from ansible_collections.baremetal.proxmox.plugins.module_utils.drain.drain import Drain, Return
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import migration
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.options.operations import MigrateOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.slow_tasks import SlowTasks
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
@@ -40,7 +42,8 @@ class Slow(SlowTasks, Cluster):
     def migrate(self, targets=None, **options):
         guests = [{"vmid": vmid, "node": node} for vmid, node in (targets or dict.fromkeys(VMIDS, "pve2")).items()]
         params = {"guests": guests, "all_of": None, "restart": True, "timeout": 600, **options}
-        return migration.converge(SimpleNamespace(params=params, check_mode=False, warn=pytest.fail), Api(Client(self)))
+        module = SimpleNamespace(check_mode=False, warn=pytest.fail)
+        return migration.migrate_guests(module, read_options(MigrateOptions, params), Api(Client(self)))
 
 
 @pytest.fixture

@@ -14,8 +14,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import variables
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.drain import converge, drain, ha
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain import drain, ha
+from ansible_collections.baremetal.proxmox.plugins.module_utils.drain import maintenance as drain_maintenance
 from ansible_collections.baremetal.proxmox.plugins.module_utils.drain.modules.node_maintenance import NodeMaintenance
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import on_cluster as flow
@@ -57,7 +59,7 @@ def _machine(api: StandIn, tmp_path: Path, monkeypatch: Any) -> None:
     monkeypatch.setattr(flow, "Machine", lambda: machine)
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(checks, "corosync_status", lambda _machine: ([], None))
-    monkeypatch.setattr(converge, "Deadline", functools.partial(Deadline, sleep=lambda _seconds: None))
+    monkeypatch.setattr(drain_maintenance, "Deadline", functools.partial(Deadline, sleep=lambda _seconds: None))
     monkeypatch.setattr(drain, "Deadline", functools.partial(Deadline, sleep=lambda _seconds: None))
     api.write("storage.cfg", SHARED)
     for path in ALL:
@@ -109,10 +111,13 @@ def test_everything_is_refused_before_the_first_guest_moves(api: StandIn, monkey
         "guests[111]: hostpci0 of VM 111 gpu only exists on pve1. Remove it first."
         " ide2 has the local image local:iso/a.iso. Eject it, or put it on a shared storage",
         "guests[120]: container 120 dns is running, and containers cannot be migrated live. Allow its interruption with"
-        " the option guests, or pve_upgrade_guests in the inventory",
+        " the option guests",
         "without pve1, the cluster has 1 votes, and needs 2 for quorum. Bring the other nodes back. If there are only two,"
-        " set quorum: false (pve_upgrade_quorum)",
+        " set quorum: false",
     ]
+    named = run(api, **{variables.KEY: {"guests": "pve_upgrade_guests", "quorum": "pve_upgrade_quorum"}})["msg"]
+    assert "Allow its interruption with pve_upgrade_guests" in named
+    assert "set pve_upgrade_quorum: false" in named
     api.write("ha/resources.cfg", "vm: 110\n")
     assert "If there are only two, remove their HA resources first" in run(api, guests=FREE, quorum=False)["msg"]
     api.write("ha/resources.cfg", "")
@@ -125,7 +130,10 @@ def test_a_word_for_each_guest(api: StandIn) -> None:
     assert [one["vmid"] for one in result["changes"]] == [110, 120]
     assert result["kept"] == [111]
     assert api.call("GET", "/nodes/pve2/lxc/120/config")["tags"] == "back-to-pve1;dns;infra"
-    assert run(api, guests={"*": "move"})["msg"] == "guests: expected migrate, interrupt, keep, found move."
+    assert (
+        run(api, guests={"*": "move"})["msg"]
+        == "guests.*: expected migrate, interrupt or keep, found 'move'. Nothing was changed."
+    )
 
 
 def test_the_other_nodes_need_memory(api: StandIn) -> None:

@@ -15,7 +15,7 @@ from ..api.connection import Api
 from ..ceph.connection import Ceph
 from ..ceph.sparing import Daemons
 from ..cluster.attendance import Attendance
-from ..core import wording
+from ..core import variables, wording
 from ..core.effects import Change, Declared
 from ..core.findings import Finding, one_line
 from ..core.reader import require_reader
@@ -34,35 +34,27 @@ from ..view.cluster import ClusterView
 from .drain import Drain, Return, Undone
 from .guests import GuestChange
 from .ha import HaMaintenance
+from .options import MaintenanceOptions
 
-ARGUMENTS: dict[str, Any] = {
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-    "reason": {"type": "str", "default": "maintenance"},
-    "temporary": {"type": "bool", "default": False},
-    "guests": {"type": "dict", "default": {}},
-    "quorum": {"type": "bool", "default": True},
-    "accept": {"type": "list", "elements": "str", "default": []},
-    "patience": {"type": "int", "default": 600},
-    "timeout": {"type": "int", "default": 3600},
-    **convoy.ARGUMENTS,
-}
 _SETTINGS = {"ha": "the maintenance mode of the HA manager", "noout": "the Ceph flag noout"}
 
 
-def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
+def change_maintenance(
+    module: Any, options: MaintenanceOptions, api: Api, machine: Machine, ceph: Ceph | None
+) -> dict[str, Any]:
     record = Record(machine)
-    reason = f"{one_line(module.params['reason'])} of {machine.hostname}"
+    reason = f"{one_line(options.reason)} of {machine.hostname}"
     with contextlib.nullcontext() if module.check_mode else lock.leased(machine, reason, alone=True):
         if not module.check_mode:
-            open_steps.finish_own(record, Deadline(module.params["patience"]), links=True)
-            checks.until_back(machine, None, Deadline(module.params["patience"]))
+            open_steps.finish_own(record, Deadline(options.patience), links=True)
+            checks.until_back(machine, None, Deadline(options.patience))
             open_steps.await_others(record)
-            Arming(api, record).arm(Deadline(module.params["patience"]))
+            Arming(api, record).arm(Deadline(options.patience))
         # after a boot, Proxmox VE starts guests itself
         checks.patiently(module, lambda deadline: checks.until_idle(api, machine.hostname, deadline))
-        work = _enter if module.params["state"] == "present" else _leave
+        work = _enter if options.state == "present" else _leave
         attendance = Attendance(machine)
-        result = work(module, api, record, Daemons(ceph, machine.hostname, module.warn) if ceph else None)
+        result = work(module, options, api, record, Daemons(ceph, machine.hostname, module.warn) if ceph else None)
         if result["changed"] and not module.check_mode:
             attendance.require_same(f"Check the cluster with verify.yml before you go on with {machine.hostname}.")
     noted = record.read().nodes.get(machine.hostname)
@@ -70,8 +62,10 @@ def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict
     return result
 
 
-def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> dict[str, Any]:
-    params, machine, node = module.params, record.machine, record.machine.hostname
+def _enter(
+    module: Any, options: MaintenanceOptions, api: Api, record: Record, daemons: Daemons | None
+) -> dict[str, Any]:
+    machine, node = record.machine, record.machine.hostname
     others = {name: why for name, why in ClusterView(api, machine).maintenance.items() if name != node}
     services = HaServices(api, record)
     judge(module, services.check_drain())
@@ -79,33 +73,33 @@ def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
     drain = Drain(
         api,
         machine,
-        params["guests"],
+        options.guests,
         others,
         retry_jobs=not module.check_mode,
-        is_temporary=params["temporary"],
-        convoy=convoy.Convoy(params),
+        is_temporary=options.temporary,
+        convoy=convoy.Convoy(options),
     )
-    hint = "remove their HA resources first" if drain.ha else "set quorum: false (pve_upgrade_quorum)"
+    hint = "remove their HA resources first" if drain.ha else f"set {variables.name('quorum')}: false"
     hint = f"Bring the other nodes back. If there are only two, {hint}"
     # without quorum, HA restarts the nodes
-    quorum = checks.quorum(machine, others, hint) if params["quorum"] or drain.ha or others else ()
+    quorum = checks.quorum(machine, others, hint) if options.quorum or drain.ha or others else ()
     targets = {step.target for step in drain.steps if step.managed}
     judge(module, [*quorum, *drain.findings, *services.check_targets(targets)])
     if daemons:
-        checks.patiently(module, lambda deadline: daemons.can_stop(params["accept"], deadline, others))
+        checks.patiently(module, lambda deadline: daemons.can_stop(options.accept, deadline, others))
     held = daemons is not None and daemons.flagged
     hold = daemons is not None and bool(daemons.osds) and not held
     before = noted = record.read().nodes.get(node)
-    if noted is None or (noted.temporary and not params["temporary"]):
+    if noted is None or (noted.temporary and not options.temporary):
         found = _set_by_hand(api, node, daemons) if noted is None else noted.found
-        noted = Maintenance(Run.current().owner, one_line(params["reason"]), time.time(), params["temporary"], found)
+        noted = Maintenance(Run.current().owner, one_line(options.reason), time.time(), options.temporary, found)
     if not module.check_mode:
         require_reader()
         _note(record, noted)
         try:
             # a node that was in maintenance before may be half upgraded, or open on a workbench
             undo = before is None and not drain.active
-            judge(module, drain.carry_out(params["patience"], params["timeout"], undo=undo))
+            judge(module, drain.carry_out(options.patience, options.timeout, undo=undo))
         except Undone:
             _note(record, None)
             raise
@@ -118,17 +112,19 @@ def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
     return Declared(result, Change("begin", "the maintenance"))
 
 
-def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> dict[str, Any]:
-    params, machine, node = module.params, record.machine, record.machine.hostname
+def _leave(
+    module: Any, options: MaintenanceOptions, api: Api, record: Record, daemons: Daemons | None
+) -> dict[str, Any]:
+    machine, node = record.machine, record.machine.hostname
     noted, stays = record.read().nodes.get(node), []
-    if params["temporary"]:
+    if options.temporary:
         if noted and not noted.temporary:
             module.warn(f"{node} stays in maintenance ({noted}). End it with node_maintenance and state: absent.")
             return _result(False, [], [], active=True)
         stays = noted.found if noted else _set_by_hand(api, node, daemons)
         for name in stays:
             module.warn(f"{node} keeps {_SETTINGS[name]}. End it with node_maintenance and state: absent.")
-    back = Return(api, machine, ha="ha" not in stays, convoy=convoy.Convoy(params))
+    back = Return(api, machine, ha="ha" not in stays, convoy=convoy.Convoy(options))
     if back.ha:
         judge(module, HaServices(api, record).check_return())
     release = daemons is not None and daemons.flagged and "noout" not in stays
@@ -137,9 +133,9 @@ def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
     judge(module, [*back.findings, *([unfinished] if changed and machine.dpkg_unfinished() else [])])
     if not module.check_mode:
         if daemons:
-            daemons.until_healthy(params["accept"], Deadline(params["patience"]), release=release)
+            daemons.until_healthy(options.accept, Deadline(options.patience), release=release)
         require_reader()
-        judge(module, back.carry_out(params["timeout"]))
+        judge(module, back.carry_out(options.timeout))
         if changed:
             back.require_goal()
         _note(record, None)
