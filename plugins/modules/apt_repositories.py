@@ -18,6 +18,13 @@ description:
   - Other entries that match O(disable) are disabled in place, with C(Enabled) in deb822 files and as comments in one-line
     files. Nothing is deleted.
   - Package lists are not updated.
+extends_documentation_fragment:
+  - baremetal.proxmox.node
+notes:
+  - See sources.list(5) and the chapter Package Repositories of the Proxmox VE manual.
+  - M(baremetal.proxmox.planned_changes) can compare this module together with others.
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   config:
     description: The required repositories.
@@ -26,7 +33,7 @@ options:
     required: true
     suboptions:
       name:
-        description: Name of the file to create, without suffix. Only used if no entry exists.
+        description: Name of the file to create in C(/etc/apt/sources.list.d), without suffix. Only used if no entry exists.
         type: str
         required: true
       uri:
@@ -34,20 +41,20 @@ options:
         type: str
         required: true
       suite:
-        description: Suite of the repository. For Proxmox VE, this is the code name of the Debian release.
+        description: Suite of the repository. For Proxmox, this is the code name of the Debian release, such as V(trixie).
         type: str
         required: true
       components:
-        description: Components of the repository.
+        description: Components of the repository, such as V(main).
         type: list
         elements: str
         required: true
       signed_by:
-        description: Absolute path of the keyring on the node.
+        description: Absolute path of the keyring on the machine.
         type: path
         required: true
       keyring_url:
-        description: URL to download the keyring from, if the node has none or one with another O(config[].checksum).
+        description: URL to download the keyring from, if the machine has none or one with another C(checksum).
         type: str
       checksum:
         description: Checksum of the keyring, such as V(sha256:…).
@@ -70,13 +77,6 @@ options:
   debian_release:
     description: Code name of the Debian release, required for O(debian).
     type: str
-extends_documentation_fragment:
-  - baremetal.proxmox.node
-notes:
-  - See sources.list(5) and the chapter Package Repositories of the Proxmox VE manual.
-  - M(baremetal.proxmox.planned_changes) can compare this module together with others.
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

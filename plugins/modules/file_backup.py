@@ -16,6 +16,10 @@ description:
     are kept.
   - Runs on a node or in a guest, with Debian or Ubuntu. It installs what the jobs need.
   - Each job needs one of O(config[].storage), O(config[].repository), O(config[].nfs) and O(config[].mount).
+extends_documentation_fragment:
+  - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   config:
     description: List of jobs.
@@ -114,9 +118,8 @@ options:
         elements: str
         default: []
       test:
-        description:
-          - With O(config[].repository), back up and restore 4 KiB if the address, the secret or the key is new. This is
-            not reported as a change. M(baremetal.proxmox.pbs_test_cleanup) removes that backup.
+        description: With O(config[].repository), back up and restore 4 KiB if the address, the secret or the key is new.
+          This is not reported as a change. M(baremetal.proxmox.pbs_test_cleanup) removes that backup.
         type: bool
         default: false
         version_added: 0.3.0
@@ -125,36 +128,32 @@ options:
     type: dict
     suboptions:
       name:
-        description: Name of the file in C(/etc/apt/sources.list.d), without the extension.
+        description: Name of the file to create in C(/etc/apt/sources.list.d), without suffix. Only used if no entry exists.
         type: str
         required: true
       uri:
-        description: URL of the repository.
+        description: URI of the repository.
         type: str
         required: true
       suite:
-        description: Suite, such as V(trixie).
+        description: Suite of the repository. For Proxmox, this is the code name of the Debian release, such as V(trixie).
         type: str
         required: true
       components:
-        description: Components, such as V(main).
+        description: Components of the repository, such as V(main).
         type: list
         elements: str
         required: true
       signed_by:
-        description: Path of the keyring.
+        description: Absolute path of the keyring on the machine.
         type: path
         required: true
       keyring_url:
-        description: URL from which the keyring is downloaded.
+        description: URL to download the keyring from, if the machine has none or one with another C(checksum).
         type: str
       checksum:
-        description: Checksum of the keyring, such as C(sha256:…).
+        description: Checksum of the keyring, such as V(sha256:…).
         type: str
-extends_documentation_fragment:
-  - baremetal.proxmox.node
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 """

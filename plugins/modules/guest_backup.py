@@ -24,6 +24,8 @@ notes:
   - All guests are checked before the first one is backed up.
   - A backup only counts if it has the kind and name of the guest, the storage has its key, and
     no verification has found it damaged.
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   guests:
     description: Guests to back up. An item can be a plain VMID, as in V([110, 120]).
@@ -65,8 +67,6 @@ options:
   protected:
     description: Protect the backup from pruning and removal, also one that is young enough.
     type: bool
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -16,10 +16,12 @@ description:
   - M(baremetal.proxmox.apt_repositories) downloads keyrings through the same proxy.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   proxy:
-    description: URL of the proxy for HTTP and HTTPS, without a login. An empty text removes it. If unset, it stays as it
-      is.
+    description: URL of APT's proxy for HTTP and HTTPS, such as V(http://proxy.example.org:3128), without a login. An empty
+      text removes it. If unset, it stays as it is.
     type: str
   proxy_username:
     description: User name for the proxy.
@@ -35,11 +37,9 @@ options:
   ca_certificates:
     description:
       - PEM certificates of authorities that the whole machine trusts.
-      - Those that this module has added and that are no longer listed are removed. Others are left alone.
+      - Those that were added this way and are no longer listed are removed. Others are left alone.
     type: list
     elements: str
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 """

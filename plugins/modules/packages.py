@@ -20,6 +20,10 @@ description:
   - If the packages bring ifupdown2 to a host that uses DHCP, C(isc-dhcp-client) is installed first.
   - Before it installs a kernel or upgrades all packages, the module pins the present names of the NICs with files
     in C(/usr/local/lib/systemd/network). NICs that already have a link file or a udev rule are left alone.
+extends_documentation_fragment:
+  - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   name:
     description: Packages to install, as for C(apt-get install).
@@ -49,9 +53,8 @@ options:
     elements: str
     default: []
   record:
-    description:
-      - File in C(/var/lib/baremetal-proxmox) that exists until the module has succeeded. M(baremetal.proxmox.node_info)
-        returns it as C(unfinished).
+    description: File in C(/var/lib/baremetal-proxmox) that exists until the module has succeeded. M(baremetal.proxmox.node_info)
+      returns it as C(unfinished).
     type: str
     choices: [install, ceph, backup_server]
   background:
@@ -93,10 +96,6 @@ options:
     description: Seconds to wait for other installations.
     type: int
     default: 1800
-extends_documentation_fragment:
-  - baremetal.proxmox.node
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

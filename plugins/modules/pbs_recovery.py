@@ -18,6 +18,8 @@ description:
     what has to be put back.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   server:
     description: Name of the recovered server. A server takes part in one recovery at a time.
@@ -43,21 +45,22 @@ options:
     elements: str
     default: []
   copies:
-    description: The places on this server that have copies.
+    description: The namespaces on this server at which copies begin.
     type: list
     elements: dict
     default: []
     suboptions:
       store:
-        description: Name of the datastore.
+        description: Name of the datastore on this server.
         type: str
         required: true
       ns:
-        description: Namespace at which the copy begins. The root namespace if empty.
+        description: Namespace in it, such as V(site/rack). The root namespace if empty.
         type: str
         default: ''
       max_depth:
-        description: Levels of namespaces below it. All if unset.
+        description: Levels of namespaces that the copy has below the one at which it begins. All
+          if unset.
         type: int
   sources:
     description: The copies to pull from.
@@ -66,13 +69,17 @@ options:
     default: []
     suboptions:
       store:
-        description: Datastore on this server.
+        description: Name of the datastore on this server.
         type: str
         required: true
       ns:
-        description: Namespace on this server. The root namespace if empty.
+        description: Namespace in it, such as V(site/rack). The root namespace if empty.
         type: str
         default: ''
+      max_depth:
+        description: Levels of namespaces that the copy has below the one at which it begins. All
+          if unset.
+        type: int
       host:
         description: Address of the server with the copy.
         type: str
@@ -97,25 +104,23 @@ options:
         description: Namespace at which the copy begins.
         type: str
         default: ''
-      max_depth:
-        description: Levels of namespaces below it. All if unset.
-        type: int
       snapshots:
         description: Number of snapshots in RV(copies). The module fails if the token sees fewer.
         type: int
         required: true
   owners:
-    description: Owners of the groups. Other groups keep theirs, which is C(root@pam) for new ones.
+    description: Owners of the groups in a namespace, without those below it. Other groups keep
+      theirs, which is C(root@pam) for new ones.
     type: list
     elements: dict
     default: []
     suboptions:
       store:
-        description: Name of the datastore.
+        description: Name of the datastore on this server.
         type: str
         required: true
       ns:
-        description: Namespace of the groups, without those below it. The root namespace if empty.
+        description: Namespace in it, such as V(site/rack). The root namespace if empty.
         type: str
         default: ''
       group:
@@ -133,8 +138,6 @@ options:
       comment:
         description: Create the token with this comment if it does not exist. Its secret is discarded.
         type: str
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -25,6 +25,8 @@ attributes:
     support: full
   platform:
     platforms: debian
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   namespaces:
     description: Where to look.
@@ -33,15 +35,13 @@ options:
     required: true
     suboptions:
       store:
-        description: Name of the datastore.
+        description: Name of the datastore on this server.
         type: str
         required: true
       ns:
-        description: Namespace, such as V(site/rack). The root namespace if empty.
+        description: Namespace in it, such as V(site/rack). The root namespace if empty.
         type: str
         default: ''
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

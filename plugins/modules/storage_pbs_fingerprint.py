@@ -16,15 +16,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.internal
-options:
-  previous:
-    description: SHA-256 fingerprint of the former certificate.
-    type: str
-    required: true
-  fingerprint:
-    description: That of the new one.
-    type: str
-    required: true
 attributes:
   check_mode:
     description: Returns what would change, without changing anything.
@@ -34,6 +25,15 @@ attributes:
     support: full
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
+options:
+  previous:
+    description: SHA-256 fingerprint of the former certificate.
+    type: str
+    required: true
+  fingerprint:
+    description: That of the new one.
+    type: str
+    required: true
 """
 
 EXAMPLES = r"""

@@ -25,6 +25,8 @@ extends_documentation_fragment:
 attributes:
   diff_mode:
     support: none
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   storages:
     description: IDs of storages of the type C(pbs).
@@ -35,8 +37,6 @@ options:
     description: Also test storages that have passed with their present settings.
     type: bool
     default: false
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

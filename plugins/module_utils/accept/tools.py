@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from typing import Any, get_args
 
 from ..apt import packages
+from ..apt.options import PackageOptions
 from ..machine.files import write
 from ..machine.machine import Machine
 from .options import Tool
@@ -21,7 +22,7 @@ PRESET = f"/run/systemd/system-preset/00-{PREFIX}.preset"
 
 
 def install(machine: Machine, names: Sequence[str], *, check: bool) -> dict[str, Any]:
-    wanted, preset = {"name": list(names), "recommends": False}, machine.path(PRESET)
+    wanted, preset = PackageOptions(name=list(names), recommends=False), machine.path(PRESET)
     if check:
         return packages.ensure(machine, wanted, check=True)
     preset.parent.mkdir(parents=True, exist_ok=True)

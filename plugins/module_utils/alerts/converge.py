@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..apt import packages
+from ..apt.options import PackageOptions
 from ..cluster.membership import parse_json
 from ..core import wording
 from ..core.effects import Change
@@ -59,7 +60,7 @@ def _install(machine: Machine, names: list[str], *, check: bool) -> list[str]:
     missing = [name for name, version in machine.packages(names).items() if version is None]
     if missing and not check:
         answers = ["postfix postfix/main_mailer_type select Local only"]
-        packages.ensure(machine, {"name": missing, "answers": answers, "subscribed": False}, check=False)
+        packages.ensure(machine, PackageOptions(name=missing, answers=answers, subscribed=False), check=False)
     return missing
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The options of a job of the module C(file_backup), and the rules that need no machine."""
+"""The rules for a job of the module C(file_backup) that need no machine."""
 
 from __future__ import annotations
 
@@ -13,32 +13,6 @@ from typing import Any
 
 from ..core.findings import Finding, expected, listed
 
-_TEXTS = {"type": "list", "elements": "str", "default": []}
-JOB: dict[str, Any] = {
-    "name": {"type": "str", "required": True},
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-    "paths": _TEXTS,
-    "exclude_mounts": _TEXTS,
-    "node_configuration": {"type": "bool", "default": False},
-    "before": _TEXTS,
-    "schedule": {"type": "str", "default": "daily"},
-    "storage": {"type": "str"},
-    "repository": {"type": "str"},
-    "namespace": {"type": "str"},
-    "fingerprint": {"type": "str"},
-    "secret": {"type": "str", "no_log": True},
-    "encryption_key": {"type": "raw", "no_log": True},
-    "nfs": {"type": "str"},
-    "mount": {"type": "str"},
-    "directory": {"type": "str"},
-    "keep": {"type": "int"},
-    "encrypt_to": _TEXTS,
-    "unencrypted": {"type": "bool", "default": False},
-    "notify": {"type": "str", "choices": ["failure", "always"], "default": "failure"},
-    "webhook": {"type": "str", "no_log": True},
-    "mail": _TEXTS,
-    "test": {"type": "bool", "default": False},
-}
 TARGETS = ("storage", "repository", "nfs", "mount")
 _TAR_ONLY = ("directory", "keep", "encrypt_to")
 _LINE = r"[^\x00-\x1f]"

@@ -10,6 +10,7 @@ import os
 import re
 
 from . import debian_archive
+from .options import Repository
 
 ONE_LINE = re.compile(r"^\s*deb\s+(?:\[[^]]*\]\s+)?(?P<uri>\S+)\s+(?P<suite>\S+)(?P<components>(?:\s+[^\s#]+)*)")
 
@@ -138,9 +139,9 @@ def matches(patterns: list[re.Pattern], entry: tuple[str, str, frozenset[str]]) 
     return any(pattern.search(text) for pattern in patterns)
 
 
-def converge(sources: Sources, etc_apt: str, config: list[dict], disable: list[str]) -> None:
+def converge(sources: Sources, etc_apt: str, config: list[Repository], disable: list[str]) -> None:
     """Adds and disables entries until each repository in C(config) has exactly one, and no other matches C(disable)."""
-    missing = {(item["uri"].rstrip("/"), item["suite"], frozenset(item["components"])): item for item in config}
+    missing = {(item.uri.rstrip("/"), item.suite, frozenset(item.components)): item for item in config}
     wanted = set(missing)
     patterns = [re.compile(pattern) for pattern in disable]
     for path, index, entries in list(sources.entries()):
@@ -151,7 +152,7 @@ def converge(sources: Sources, etc_apt: str, config: list[dict], disable: list[s
             sources.disable(path, index)
     for item in missing.values():
         sources.add(
-            os.path.join(etc_apt, "sources.list.d", item["name"] + ".sources"),
-            f"Types: deb\nURIs: {item['uri']}\nSuites: {item['suite']}\n"
-            f"Components: {' '.join(item['components'])}\nSigned-By: {item['signed_by']}\n",
+            os.path.join(etc_apt, "sources.list.d", item.name + ".sources"),
+            f"Types: deb\nURIs: {item.uri}\nSuites: {item.suite}\n"
+            f"Components: {' '.join(item.components)}\nSigned-By: {item.signed_by}\n",
         )

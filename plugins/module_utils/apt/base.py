@@ -13,27 +13,19 @@ from typing import Any
 from urllib.parse import quote
 
 from ..core.findings import Finding, expected
-from ..definitions.changes import refuse
 from ..machine.certificates import fingerprint
 from ..machine.commands import Command
-from ..machine.configuration import HEADER, Configuration, Refresh, Setting
+from ..machine.configuration import HEADER, Refresh, Setting
 from ..machine.machine import Machine
 from ..machine.pem import blocks
 from .apt_proxy import PROXY, SCHEMES
+from .options import BaseOptions
 
 AUTHORITIES = "/usr/local/share/ca-certificates/baremetal-proxmox"
 BUNDLE = "/etc/ssl/certs/ca-certificates.crt"
 _UPDATE = "/usr/sbin/update-ca-certificates"
 _HOST = r"[A-Za-z0-9][A-Za-z0-9.-]*"
 _URL = re.compile(rf"https?://(?:{_HOST}|\[[0-9A-Fa-f:]+\])(?::(?P<port>\d{{1,5}}))?/?")
-
-ARGUMENTS: dict[str, Any] = {
-    "proxy": {"type": "str"},
-    "proxy_username": {"type": "str"},
-    "proxy_password": {"type": "str", "no_log": True},
-    "proxy_exceptions": {"type": "list", "elements": "str", "default": []},
-    "ca_certificates": {"type": "list", "elements": "str"},
-}
 
 
 def check(given: Mapping[str, Any]) -> Iterator[Finding]:
@@ -68,24 +60,23 @@ def _unusable(text: str) -> str | None:
     return None
 
 
-def converge(machine: Machine, given: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
-    refuse(list(check(given)))
-    settings = [] if given["proxy"] is None else [_proxy(machine, given)]
-    settings += [] if given["ca_certificates"] is None else [_authorities(machine, given["ca_certificates"])]
-    return Configuration(machine, settings).result(check=check_mode)
-
-
 def proxy_lines(url: str, exceptions: Sequence[str]) -> list[str]:
     lines = [f'Acquire::{scheme}::Proxy "{url}";' for scheme in SCHEMES]
     return lines + [f'Acquire::{scheme}::Proxy::{name} "DIRECT";' for name in exceptions for scheme in SCHEMES]
 
 
-def _proxy(machine: Machine, given: Mapping[str, Any]) -> Setting:
-    url = given["proxy"]
-    if url and given["proxy_username"]:
-        login = ":".join(quote(given[name] or "", safe="") for name in ("proxy_username", "proxy_password"))
+def list_settings(machine: Machine, options: BaseOptions) -> Iterator[Setting]:
+    if options.proxy is not None:
+        yield _proxy(machine, options.proxy, options)
+    if options.ca_certificates is not None:
+        yield _authorities(machine, options.ca_certificates)
+
+
+def _proxy(machine: Machine, url: str, options: BaseOptions) -> Setting:
+    if url and options.proxy_username:
+        login = ":".join(quote(part or "", safe="") for part in (options.proxy_username, options.proxy_password))
         url = url.replace("://", f"://{login}@", 1)
-    lines = proxy_lines(url, given["proxy_exceptions"])
+    lines = proxy_lines(url, options.proxy_exceptions)
     text = HEADER.replace("#", "//", 1) + "".join(f"{line}\n" for line in lines)
     secret = "@" in url or "@" in (machine.read(PROXY) or "")
     return Setting("proxy", {PROXY: text if url else None}, private=[PROXY] if secret else ())

@@ -7,10 +7,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Sequence
+from typing import Any
 
-from ..core import identifiers, wording
+from ..core import wording
 from ..core.effects import Change, Declared
 from ..core.errors import ProxmoxError, Timeout
 from ..core.reader import require_reader
@@ -19,28 +19,10 @@ from ..hardware import nic_pins
 from ..interfaces import ifupdown
 from ..machine.commands import SYSTEMCTL, Command, Output
 from ..machine.files import write
-from ..machine.machine import MARKS, Machine, require_root
-from . import ceph_kernel, ceph_keys, grub_devices, secure_boot
+from ..machine.machine import MARKS, Machine
+from . import ceph_keys, grub_devices, secure_boot
 from .ceph_record import in_cluster, require_same_release
-
-if TYPE_CHECKING:
-    from ..definitions.running_module import RunningModule
-
-ARGUMENTS: dict[str, Any] = {
-    "name": {"type": "list", "elements": "str", "default": []},
-    "update": {"type": "bool", "default": False},
-    "upgrade": {"type": "bool", "default": False},
-    "recommends": {"type": "bool", "default": True},
-    "answers": {"type": "list", "elements": "str", "default": []},
-    "reload": {"type": "list", "elements": "str", "default": []},
-    "record": {"type": "str", "choices": ["install", "ceph", "backup_server"]},
-    "background": {"type": "bool", "default": False},
-    "subscribed": {"type": "bool", "default": True},
-    "ceph": {"type": "bool", "default": False},
-    "bootable": {"type": "bool", "default": False},
-    "timeout": {"type": "int", "default": 1800},
-}
-REQUIRED_IF = [("background", True, ["record"])]
+from .options import PackageOptions
 
 # Existing configuration files are kept
 _DPKG = ("--force-confdef", "--force-confold")
@@ -63,11 +45,6 @@ RENAMES_NICS = re.compile(
     r"((proxmox|pve)-(default-)?kernel.*|linux-image-.*|proxmox-(ve|backup|secure-boot-support)|udev|systemd)([:=/].*)?"
 )
 # apt-get removes a package whose name ends in a dash, and takes other texts for options or patterns
-_FORMS = {
-    "name": (r"/.+\.deb|[a-z0-9][a-z0-9+.*?-]+(?::[a-z0-9-]+)?(?:[=/][\w.+:~*-]+)?(?<!-)", "a package name"),
-    "reload": (r"\w[\w@:.\\-]*", "a service name"),
-    "answers": (r" *\S+\s+\S+\s+\S.*\n?", "PACKAGE QUESTION TYPE VALUE"),
-}
 _LOCKED = re.compile(r"^.*(?: locked by |Could not get lock).*$", re.MULTILINE)
 # dpkg goes on with the other packages, so the cause is far from the end of the output
 _DPKG_PROBLEM = re.compile(r"^dpkg: error processing (?:archive|package) (\S+) .*\n\s+(.*\S)", re.MULTILINE)
@@ -150,54 +127,37 @@ def _failure(problem: str, output: Output) -> ProxmoxError:
     return ProxmoxError(f"apt {problem}: {reasons}", stderr=output.stdout[-4000:])
 
 
-def converge(module: RunningModule) -> dict[str, Any]:
-    require_root()
-    machine = Machine()
-    # no error, because the same run may upgrade the node first
-    if module.check_mode and module.params["ceph"] and (problem := ceph_keys.obstacle(machine, _ceph(machine))):
-        module.warn(f"{problem} If the node is in service, run the playbook upgrade.yml first.")
-    result = ensure(machine, module.params, check=module.check_mode)
-    is_limited = module.params["ceph"] and ceph_kernel.limitation(machine)
-    if is_limited and (problem := ceph_keys.kernel_problem(machine, _ceph(machine))):
-        module.warn(f"{problem} {ceph_kernel.HINT}")
-    return result
-
-
-def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[str, Any]:
-    """The result of the module with these arguments."""
-    params = {**{name: spec.get("default") for name, spec in ARGUMENTS.items()}, **given}
-    for option, (pattern, meaning) in _FORMS.items():
-        for value in params[option]:
-            identifiers.require(option, value, pattern, meaning)
-    names = list(dict.fromkeys(params["name"]))
-    record = machine.path(f"{MARKS}/{params['record']}") if params["record"] else None
+def ensure(machine: Machine, options: PackageOptions, *, check: bool) -> dict[str, Any]:
+    """The result of the module with these options."""
+    names = list(dict.fromkeys(options.name))
+    record = machine.path(f"{MARKS}/{options.record}") if options.record else None
     recorded = record is not None and record.exists()
     if check:
         missing = _missing(machine, names)
-        result = _result(names, missing, bool(missing and params["upgrade"]), machine.dpkg_unfinished() or recorded)
-        return _with_pins(result, _pin(machine, params, missing, check=True))
-    apt = Apt(machine, Deadline(params["timeout"]))
+        result = _result(names, missing, bool(missing and options.upgrade), machine.dpkg_unfinished() or recorded)
+        return _with_pins(result, _pin(machine, options, missing, check=True))
+    apt = Apt(machine, Deadline(options.timeout))
     if record and not recorded:
         record.parent.mkdir(parents=True, exist_ok=True)
         write(record, "", 0o600)
     finished = apt.finish() or recorded
     missing = _missing(machine, names)
-    if missing or params["update"]:
-        apt.update(subscribed=params["subscribed"])
+    if missing or options.update:
+        apt.update(subscribed=options.subscribed)
     if any(name.startswith(("ceph", "radosgw")) for name in missing) and in_cluster(machine):
         # it would take the installed packages of Ceph along
-        ceph = _ceph(machine)
+        ceph = read_ceph_versions(machine)
         require_same_release(machine, [{"name": "ceph-base", "from": ceph.installed, "to": ceph.candidate}])
-    if missing and grub_devices.problem(machine) and _upgrades_grub(apt, missing, upgrade=params["upgrade"]):
+    if missing and grub_devices.problem(machine) and _upgrades_grub(apt, missing, upgrade=options.upgrade):
         if record and not recorded:
             record.unlink(missing_ok=True)
         grub_devices.require_upgradable(machine)
     require_reader()
-    pinned = _pin(machine, params, missing, check=False)
-    upgraded = bool(missing and params["upgrade"]) and apt.check("cannot upgrade the installed packages", UPGRADE)
+    pinned = _pin(machine, options, missing, check=False)
+    upgraded = bool(missing and options.upgrade) and apt.check("cannot upgrade the installed packages", UPGRADE)
     due = missing
-    if params["ceph"]:
-        ceph = _ceph(machine)
+    if options.ceph:
+        ceph = read_ceph_versions(machine)
         try:
             ceph_keys.require_usable(machine, ceph)
         except ProxmoxError:
@@ -208,22 +168,22 @@ def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[s
         due = missing if ceph.installed else names
     if missing:
         _keep_network(machine, apt, missing)
-        _install(apt, params, names, due)
-    if not params["background"]:
-        if params["reload"] and (missing or finished):
-            machine.cli.run(SYSTEMCTL, verb="reload", units=params["reload"])
+        _install(apt, options, names, due)
+    if not options.background:
+        if options.reload and (missing or finished):
+            machine.cli.run(SYSTEMCTL, verb="reload", units=options.reload)
         if record:
             # The module of a killed run goes on on the node, and may have finished first
             record.unlink(missing_ok=True)
     result = _with_pins(_result(names, missing, upgraded, finished), pinned)
-    if params["bootable"] and not params["background"]:
+    if options.bootable and not options.background:
         secure_boot.require_bootable(machine, changed=result["changed"])
     return result
 
 
-def _pin(machine: Machine, params: Mapping[str, Any], missing: Sequence[str], *, check: bool) -> list[str]:
+def _pin(machine: Machine, options: PackageOptions, missing: Sequence[str], *, check: bool) -> list[str]:
     """Before the installation, so that the new initramfs has the pins, and a power cut cannot come between."""
-    due = params["bootable"] or (missing and params["upgrade"]) or any(map(RENAMES_NICS.fullmatch, missing))
+    due = options.bootable or (missing and options.upgrade) or any(map(RENAMES_NICS.fullmatch, missing))
     return nic_pins.pin(machine, check=check) if due else []
 
 
@@ -238,7 +198,7 @@ def _missing(machine: Machine, names: Sequence[str]) -> list[str]:
     return [name for name, version in machine.packages(names).items() if version is None]
 
 
-def _ceph(machine: Machine) -> ceph_keys.Versions:
+def read_ceph_versions(machine: Machine) -> ceph_keys.Versions:
     return ceph_keys.Versions.read(machine, "ceph-base")
 
 
@@ -255,15 +215,15 @@ def _keep_network(machine: Machine, apt: Apt, missing: Sequence[str]) -> None:
         apt.check(f"cannot install {ifupdown.DHCP_CLIENT}", INSTALL, packages=[ifupdown.DHCP_CLIENT])
 
 
-def _install(apt: Apt, params: dict[str, Any], names: Sequence[str], missing: Sequence[str]) -> None:
-    answers = [line for line in params["answers"] if line.split()[0] in missing]
+def _install(apt: Apt, options: PackageOptions, names: Sequence[str], missing: Sequence[str]) -> None:
+    answers = [line for line in options.answers if line.split()[0] in missing]
     if answers:
         apt.cli.run(ANSWER, secret="".join(f"{line}\n" for line in answers))
     present = [name for name in names if name not in missing]
     if present:
         apt.cli.run(KEEP, packages=[re.split("[=/]", name, maxsplit=1)[0] for name in present])
-    command = INSTALL if params["recommends"] else INSTALL_ALONE
-    if params["background"]:
+    command = INSTALL if options.recommends else INSTALL_ALONE
+    if options.background:
         apt.cli.start(command, packages=missing)
     else:
         apt.check(f"cannot install {', '.join(missing)}", command, packages=missing)

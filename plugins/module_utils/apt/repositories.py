@@ -11,54 +11,33 @@ import http.client
 import os
 import re
 import stat
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from ..core import identifiers, wording
+from ..core import wording
 from ..core.effects import Declared
 from ..core.errors import InputError, ProxmoxError
 from ..core.secrecy.http_secrets import MALFORMED_URL, shown_url
 from ..machine.files import write
 from ..machine.machine import Machine
 from . import apt_proxy, apt_sources
-
-if TYPE_CHECKING:
-    from ..definitions.running_module import RunningModule
+from .options import Repository, RepositoryOptions
 
 ETC_APT = "/etc/apt"
 MODE = 0o644
-CONFIG_SPEC = {
-    "name": {"type": "str", "required": True},
-    "uri": {"type": "str", "required": True},
-    "suite": {"type": "str", "required": True},
-    "components": {"type": "list", "elements": "str", "required": True},
-    "signed_by": {"type": "path", "required": True},
-    "keyring_url": {"type": "str", "no_log": False},
-    "checksum": {"type": "str", "no_log": False},
-}
-ARGUMENTS: dict[str, Any] = {
-    "config": {"type": "list", "elements": "dict", "required": True, "options": CONFIG_SPEC},
-    "disable": {"type": "list", "elements": "str", "default": []},
-    "debian": {"type": "list", "elements": "str", "default": []},
-    "debian_release": {"type": "str"},
-}
 
 
-def converge(module: RunningModule) -> dict[str, Any]:
-    _check(module.params)
+def configure(options: RepositoryOptions, *, check: bool) -> dict[str, Any]:
     sources = apt_sources.Sources(ETC_APT)
     try:
-        apt_sources.add_components(sources, module.params["debian_release"], module.params["debian"])
-        apt_sources.converge(sources, ETC_APT, module.params["config"], module.params["disable"])
+        apt_sources.add_components(sources, options.debian_release, options.debian)
+        apt_sources.converge(sources, ETC_APT, options.config, options.disable)
     except re.error as error:
         raise InputError(f"disable: {error.pattern!r} is not a valid regular expression: {error}.") from error
     written = sources.changed()
-    own = [os.path.join(ETC_APT, "sources.list.d", f"{item['name']}.sources") for item in module.params["config"]]
+    own = [os.path.join(ETC_APT, "sources.list.d", f"{item.name}.sources") for item in options.config]
     unreadable = [path for path in own if path not in written and _unreadable(path)]
-    keyrings = {
-        one["signed_by"]: one for one in module.params["config"] if one["keyring_url"] and not _has_keyring(one)
-    }
+    keyrings = {one.signed_by: one for one in options.config if one.keyring_url and not _has_keyring(one)}
     diff = [
         {
             "before_header": path,
@@ -68,7 +47,7 @@ def converge(module: RunningModule) -> dict[str, Any]:
         }
         for path in written
     ]
-    if not module.check_mode:
+    if not check:
         for path, content in [(path, _download(one)) for path, one in keyrings.items()]:
             os.makedirs(os.path.dirname(path), exist_ok=True)
             write(path, content, MODE)
@@ -83,7 +62,7 @@ def converge(module: RunningModule) -> dict[str, Any]:
     }
     summaries = dict.fromkeys(unreadable, "makes it readable for all users")
     for path, item in keyrings.items():
-        summaries[path] = f"downloads the repository's signing key from {shown_url(item['keyring_url'])}"
+        summaries[path] = f"downloads the repository's signing key from {shown_url(item.keyring_url or '')}"
     return Declared(result, *(replace(one, summary=summaries.get(one.subject, "")) for one in wording.files(result)))
 
 
@@ -92,25 +71,11 @@ def _raw(text: str) -> bytes:
     return text.encode(errors="surrogateescape")
 
 
-def _check(params: Mapping[str, Any]) -> None:
-    for item in params["config"]:
-        identifiers.require("config.name", item["name"], r"\w[\w.-]*", "a file name without a directory")
-        for option in ("uri", "suite", "signed_by"):
-            identifiers.require(f"config.{option}", item[option], r"\S.*", "a single line")
-        for name in item["components"]:
-            identifiers.require("config.components", name, r"\S+", "a component")
-    for name in params["debian"]:
-        identifiers.require("debian", name, r"\S+", "a component")
-    # an empty one matches every repository
-    for pattern in params["disable"]:
-        identifiers.require("disable", pattern, r"(?s).*\S.*", "a regular expression")
-
-
-def _has_keyring(item: Mapping[str, Any]) -> bool:
+def _has_keyring(item: Repository) -> bool:
     """Whether the keyring exists, and is the expected one."""
     try:
-        with open(item["signed_by"], "rb") as file:
-            return _matches(file.read(), item["checksum"])
+        with open(item.signed_by, "rb") as file:
+            return _matches(file.read(), item.checksum)
     except FileNotFoundError:
         return False
 
@@ -125,12 +90,12 @@ def _matches(content: bytes, checksum: str | None) -> bool:
         raise InputError(f"checksum: expected 'sha256:DIGEST' or 'sha512:DIGEST', found '{checksum}'.") from error
 
 
-def _download(item: Mapping[str, Any]) -> bytes:
+def _download(item: Repository) -> bytes:
     # takes a while to import
     from ansible.module_utils.urls import ConnectionError as UrlError
     from ansible.module_utils.urls import open_url
 
-    url, checksum = item["keyring_url"], item["checksum"]
+    url, checksum = item.keyring_url or "", item.checksum or ""
     try:
         with apt_proxy.proxied(Machine(), url):
             content: bytes = open_url(url, timeout=60).read()

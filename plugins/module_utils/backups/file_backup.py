@@ -11,17 +11,17 @@ import json
 import shutil
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, nullcontext
-from dataclasses import astuple, dataclass
-from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any, cast
+from dataclasses import asdict, astuple, dataclass
+from typing import Any
 
 from ..api import backup_trial
 from ..api import file_backup_runner as runner
-from ..api.file_backup_jobs import JOB, check, key_text
+from ..api.file_backup_jobs import check, key_text
 from ..api.storage_secrets import digest
 from ..apt import repositories
+from ..apt.options import PackageOptions, Repository, RepositoryOptions
 from ..apt.packages import ensure
-from ..core import wording
+from ..core import variables, wording
 from ..core.effects import Declared, Values
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding
@@ -30,15 +30,9 @@ from ..definitions.changes import refuse
 from ..machine.commands import ENVIRONMENT, SYSTEMCTL, Command
 from ..machine.configuration import HEADER
 from ..machine.files import write
-from ..machine.machine import Machine, require_root
+from ..machine.machine import Machine
+from .options import FileBackupOptions
 
-if TYPE_CHECKING:
-    from ..definitions.running_module import RunningModule
-
-ARGUMENTS: dict[str, Any] = {
-    "config": {"type": "list", "elements": "dict", "required": True, "options": JOB},
-    "client_source": {"type": "dict", "options": repositories.CONFIG_SPEC},
-}
 PROGRAM = "/usr/local/sbin/baremetal-file-backup"
 UNITS = "/etc/systemd/system"
 TEMPLATES = "/usr/share/pve-manager/templates/default"
@@ -95,20 +89,20 @@ class JobChange:
     sides: tuple[Values, Values]
 
 
-def converge(module: RunningModule, machine: Machine | None = None) -> dict[str, Any]:
-    if machine is None:
-        require_root()
-    machine, config = machine or Machine(), module.params["config"]
-    refuse([one.inside("config") for one in check(config)])
+def schedule_jobs(machine: Machine, options: FileBackupOptions, *, check_mode: bool) -> dict[str, Any]:
+    config, source, place = [asdict(job) for job in options.config], options.client_source, variables.name("config")
+    refuse([one.inside(place) for one in check(config)])
     jobs = [job for job in config if job["state"] == "present"]
-    problems = (one.inside(f"[{job['name']}]") for job in jobs for one in _problems(machine, job, module))
-    refuse([one.inside("config") for one in problems])
+    problems = (
+        one.inside(f"[{job['name']}]") for job in jobs for one in _problems(machine, job, source, check_mode=check_mode)
+    )
+    refuse([one.inside(place) for one in problems])
     plans = [plan for job in config if (plan := _plan(machine, job))]
-    installed = _install(machine, jobs, module)
-    if not module.check_mode:
+    installed = _install(machine, jobs, source, check_mode=check_mode)
+    if not check_mode:
         for plan in plans:
             _apply(machine, plan)
-    due = [] if module.check_mode else [job for job in jobs if job["test"] and job["repository"]]
+    due = [] if check_mode else [job for job in jobs if job["test"] and job["repository"]]
     tested = [job["name"] for job in due if _prove(machine, job)]
     changes = [*(wording.item("install", name, kind=_KIND) for name in installed), *(plan.change for plan in plans)]
     before, after = ({plan.change["item"]: plan.sides[side] for plan in plans} for side in (0, 1))
@@ -138,16 +132,18 @@ def _has(machine: Machine, program: str) -> bool:
     return shutil.which(program, path=folders) is not None
 
 
-def _problems(machine: Machine, job: Mapping[str, Any], module: RunningModule) -> Iterator[Finding]:
+def _problems(
+    machine: Machine, job: Mapping[str, Any], source: Repository | None, *, check_mode: bool
+) -> Iterator[Finding]:
     """Check mode may come before the steps that install Proxmox VE and create the token."""
     event = machine.cli.run(CALENDAR, event=job["schedule"])
     if event.rc or "never" in event.stdout:
         yield Finding(
             "schedule", f"'{job['schedule']}' is not a future calendar event of systemd", "See systemd.time(7)"
         )
-    if job["repository"] and not module.params["client_source"] and not _has(machine, "proxmox-backup-client"):
+    if job["repository"] and not source and not _has(machine, "proxmox-backup-client"):
         yield Finding("repository", "proxmox-backup-client is not installed", "Install it, or set client_source")
-    if module.check_mode:
+    if check_mode:
         return
     for option in ("storage", "node_configuration"):
         if job[option] and not machine.has_proxmox:
@@ -158,7 +154,7 @@ def _problems(machine: Machine, job: Mapping[str, Any], module: RunningModule) -
         yield Finding("mail", f"there is no {runner.SENDMAIL}", "Install a mail transfer agent, or use webhook")
 
 
-def _install(machine: Machine, jobs: list[Mapping[str, Any]], module: RunningModule) -> list[str]:
+def _install(machine: Machine, jobs: list[dict[str, Any]], source: Repository | None, *, check_mode: bool) -> list[str]:
     needs = {"nfs": ("mount.nfs", "nfs-common"), "encrypt_to": ("age", "age")}
     needs["repository"] = ("proxmox-backup-client", "proxmox-backup-client-static")
     missing = {
@@ -166,19 +162,18 @@ def _install(machine: Machine, jobs: list[Mapping[str, Any]], module: RunningMod
         for option, (program, package) in needs.items()
         if any(job[option] for job in jobs) and not _has(machine, program)
     }
-    if missing and not module.check_mode:
-        with _apt_source(machine, module.params["client_source"]) if "repository" in missing else nullcontext():
-            ensure(machine, {"name": list(missing.values()), "update": True}, check=False)
+    if missing and not check_mode:
+        with _apt_source(machine, source) if source and "repository" in missing else nullcontext():
+            ensure(machine, PackageOptions(name=list(missing.values()), update=True), check=False)
     return list(missing.values())
 
 
 @contextmanager
-def _apt_source(machine: Machine, source: Mapping[str, Any]) -> Iterator[None]:
+def _apt_source(machine: Machine, source: Repository) -> Iterator[None]:
     """A new source that does not work is removed again, because it would fail every 'apt update'."""
-    file = machine.path(f"{repositories.ETC_APT}/sources.list.d/{source['name']}.sources")
+    file = machine.path(f"{repositories.ETC_APT}/sources.list.d/{source.name}.sources")
     existed = file.exists()
-    params = {"config": [source], "disable": [], "debian": [], "debian_release": None}
-    repositories.converge(cast("RunningModule", SimpleNamespace(params=params, check_mode=False)))
+    repositories.configure(RepositoryOptions(config=[source]), check=False)
     try:
         yield
     except ProxmoxError:
@@ -236,7 +231,7 @@ def _found(machine: Machine, path: str) -> tuple[str, int] | None:
 def _plan(machine: Machine, job: Mapping[str, Any]) -> JobChange | None:
     name, absent = job["name"], job["state"] == "absent"
     timer = f"baremetal-file-backup-{name}.timer"
-    settings = {option: job[option] for option in JOB if option not in _HIDDEN} | {"proxmox": machine.has_proxmox}
+    settings = {option: job[option] for option in job if option not in _HIDDEN} | {"proxmox": machine.has_proxmox}
     if job["nfs"] or job["mount"]:
         settings["directory"] = job["directory"] or f"file-backups/{machine.hostname}"
     files = {path: one for path, one in _files(machine, job, settings).items() if _found(machine, path) != one}

@@ -7,40 +7,27 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
 from ..api.connection import Api
-from ..core import units, wording
+from ..core import units, variables, wording
 from ..core.effects import INTERRUPTS
 from ..core.errors import ProxmoxError
-from ..core.findings import Finding, Invalid, missing
+from ..core.findings import Finding, missing
 from ..core.grouping import collecting
-from ..definitions.changes import judge, refuse
+from ..definitions.changes import judge
 from ..definitions.kinds import parse_property_string
+from ..definitions.option import as_arguments
 from ..guest_config.guest import Guest
 from ..resources.actions import about, check_lock, each, find_named
 from ..view.cluster import ClusterView
 from . import gaps
 from .catalog import Backup, Catalog
+from .options import BackupOptions
 from .saved import COPY_NOTE
 
-ARGUMENTS: dict[str, Any] = {
-    "guests": {
-        "type": "list",
-        "elements": "dict",
-        "default": [],
-        "options": {"vmid": {"type": "int", "required": True}},
-    },
-    "running": {"type": "bool", "default": False},
-    "storage": {"type": "str"},
-    "max_age": {"type": "str"},
-    "create": {"type": "bool", "default": True},
-    "mode": {"type": "str", "choices": ["snapshot", "suspend", "stop"], "default": "snapshot"},
-    "notes": {"type": "str"},
-    "protected": {"type": "bool"},
-}
 # Copying large disks takes hours
 PATIENCE = 24 * 3600
 
@@ -51,7 +38,7 @@ class Work:
 
     view: ClusterView
     guest: Guest
-    options: Mapping[str, Any]
+    options: BackupOptions
     backup: Backup | None
 
     def __post_init__(self) -> None:
@@ -60,12 +47,12 @@ class Work:
     @property
     def attributes(self) -> dict[str, Any]:
         """Those that the backup lacks."""
-        wanted = {name: self.options[name] for name in ("notes", "protected") if self.options[name] is not None}
+        wanted = {name: value for name, value in as_arguments(self.options).items() if name in ("notes", "protected")}
         now = {"notes": self.before.notes.strip(), "protected": self.before.protected} if self.before else {}
         return {name: one for name, one in wanted.items() if now.get(name) != (one.strip() if name == "notes" else one)}
 
     def summary(self) -> dict[str, Any]:
-        stops = not self.before and self.options["mode"] != "snapshot" and self.view.read_status(self.guest).is_running
+        stops = not self.before and self.options.mode != "snapshot" and self.view.read_status(self.guest).is_running
         action = "update the backup of" if self.before else "back up"
         # the list of guests is some seconds behind, and makes up names
         values = {"action": action, "vmid": int(self.guest.vmid), "name": self.view.read_config(self.guest).name}
@@ -81,14 +68,14 @@ class Work:
             self.backup = replace(self.backup, **rest)
 
     def _take(self, api: Api, protected: bool | None) -> Backup:
-        storage, vmid = self.options["storage"], int(self.guest.vmid)
+        storage, vmid = self.options.storage or "", int(self.guest.vmid)
         catalog = Catalog(ClusterView(api), [storage], [vmid])
         known, on_server = set(catalog.everything), catalog.view.storages[storage].type == "pbs"
         api.post(
             f"/nodes/{self.guest.node}/vzdump",
             vmid=vmid,
             storage=storage,
-            mode=self.options["mode"],
+            mode=self.options.mode,
             compress=None if on_server else "zstd",
             remove=False,
             protected=protected or None,
@@ -113,26 +100,24 @@ class Work:
         existing = [one for one in catalog.everything if one.vmid == int(self.guest.vmid) and not one.protected]
         if protected or not existing:
             return {}
-        defaults = api.get(f"/nodes/{self.guest.node}/vzdump/defaults", storage=self.options["storage"])
+        defaults = api.get(f"/nodes/{self.guest.node}/vzdump/defaults", storage=self.options.storage)
         retention = parse_property_string(defaults.get("prune-backups") or "")
         limit = sum(int(count) for name, count in retention.items() if name != "keep-all")
         return {"prune-backups": "keep-all=1"} if 0 < limit <= len(existing) else {}
 
 
-def converge(module: Any, api: Api) -> dict[str, Any]:
-    options = {**module.params, "storage": (module.params["storage"] or "").strip()}
-    refuse(list(_misuse(options)))
+def take_backups(module: Any, api: Api, options: BackupOptions) -> dict[str, Any]:
     api.patience = PATIENCE
     view = ClusterView(api)
     named, findings = find_named(view, _items(view, options))
     found = [guest for guest, _item in named]
-    catalog = Catalog(view, [options["storage"]] if options["storage"] else (), [int(one.vmid) for one in found])
-    if options["storage"] and options["storage"] not in catalog.stores:
-        problem = missing("storage for backups", options["storage"], catalog.stores)
-        judge(module, [Finding("storage", problem, pending=True)])
-    work = [Work(view, guest, options, _recent(catalog, guest, options["max_age"])) for guest in found]
+    catalog = Catalog(view, [options.storage] if options.storage else (), [int(one.vmid) for one in found])
+    if options.storage and options.storage not in catalog.stores:
+        problem = missing("storage for backups", options.storage, catalog.stores)
+        judge(module, [Finding(variables.name("storage"), problem, pending=True)])
+    work = [Work(view, guest, options, _recent(catalog, guest, options.max_age)) for guest in found]
     if lacking := [one.guest for one in work if not one.backup]:
-        findings += [Finding("storage", text, pending=options["create"]) for text in catalog.problems]
+        findings += [Finding(variables.name("storage"), text, pending=options.create) for text in catalog.problems]
         findings += [finding for guest in lacking for finding in about(guest, _obstacles(catalog, guest, options))]
     judge(module, findings)
     with collecting(module.warn) as warn:
@@ -151,7 +136,7 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
             "before": {one.guest.title: _shown(one.before) for one in due if one.before},
             "after": {
                 one.guest.title: {
-                    **(_shown(one.before) if one.before else {"storage": options["storage"]}),
+                    **(_shown(one.before) if one.before else {"storage": options.storage or ""}),
                     **one.attributes,
                 }
                 for one in due
@@ -160,22 +145,10 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
     }
 
 
-def _misuse(options: Mapping[str, Any]) -> Iterator[Finding]:
-    if options["create"] and not options["storage"]:
-        yield Finding("storage", "required to take a backup")
-    if not options["create"] and options["max_age"] is None:
-        yield Finding("max_age", "required with create: false")
-    try:
-        if options["max_age"] is not None:
-            units.read_age(options["max_age"])
-    except Invalid as error:
-        yield error.finding.inside("max_age")
-
-
-def _items(view: ClusterView, options: Mapping[str, Any]) -> list[Mapping[str, Any]]:
-    items = list(options["guests"])
+def _items(view: ClusterView, options: BackupOptions) -> list[dict[str, Any]]:
+    items = [as_arguments(guest) for guest in options.guests]
     listed = {str(one["vmid"]) for one in items}
-    for guest in view.guests.values() if options["running"] else ():
+    for guest in view.guests.values() if options.running else ():
         if guest.vmid in listed or guest.is_template or view.is_offline(guest.node):
             continue
         if view.read_status(guest).is_running:
@@ -192,10 +165,10 @@ def _recent(catalog: Catalog, guest: Guest, max_age: str | None) -> Backup | Non
     return backup if backup and not gaps.missing(now, catalog.saved(backup)) else None
 
 
-def _obstacles(catalog: Catalog, guest: Guest, options: Mapping[str, Any]) -> Iterator[Finding]:
-    storage, node = options["storage"], guest.node
-    if not options["create"]:
-        yield Finding("", not_recent(catalog, int(guest.vmid), guest.title, options["max_age"]), "Back it up first")
+def _obstacles(catalog: Catalog, guest: Guest, options: BackupOptions) -> Iterator[Finding]:
+    storage, node = options.storage, guest.node
+    if not options.create:
+        yield Finding("", not_recent(catalog, int(guest.vmid), guest.title, options.max_age or ""), "Back it up first")
         return
     yield from check_lock(catalog.view, guest)
     if storage in catalog.stores and node not in catalog.nodes(storage):

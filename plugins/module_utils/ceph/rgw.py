@@ -16,6 +16,7 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
+from ..apt.options import PackageOptions
 from ..apt.packages import ensure
 from ..core import wording
 from ..core.effects import INTERRUPTS, Declared
@@ -90,7 +91,7 @@ class Gateway:
         files = {CONF: self._conf(frontend), self.limits: self._limits()}
         shared, keyring = self._shared() if self.address else None, self._keyring()
         names = ["radosgw", *(["keepalived"] if shared else [])]
-        packages = ensure(self.machine, {"name": names, "recommends": False}, check=self.check)
+        packages = ensure(self.machine, PackageOptions(name=names, recommends=False), check=self.check)
         stale = self._keep(f"{self.folder}/keyring", keyring)
         if stale and not self.check:
             self.machine.cli.run(CHOWN, path=str(self.machine.path(self.folder)))

@@ -24,8 +24,9 @@ from ..hardware.disks import is_on_san
 from ..machine.machine import Machine
 from ..storage import converge as local_storage
 from ..storage import shared_lvm
-from ..storage.file_systems import CLASSES, STRIPED, TOOLS, FileSystem
+from ..storage.file_systems import CLASSES, TOOLS, FileSystem
 from ..storage.mount_points import NODE_MOUNTS
+from ..storage.raid_levels import STRIPED
 from ..storage.zpool import SECTIONS
 from ..view.cluster import ClusterView
 from .resources import Found

@@ -11,11 +11,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any
 
+from ..apt.options import PackageOptions
 from ..apt.packages import ensure
 from ..core import wording
 from ..core.errors import InputError
 from ..core.findings import Invalid
 from ..definitions.changes import refuse
+from ..definitions.option import read_options
 from ..machine.configuration import DAEMON_RELOAD, Configuration, Context, Setting
 from ..machine.machine import Machine, require_root
 from . import keepalived, locales, service_check
@@ -72,7 +74,7 @@ def converge(module: RunningModule) -> dict[str, Any]:
     text = _keepalived(pairs, addresses)
     wanted = [*params["packages"], *(["tzdata"] if params["timezone"] else []), *(["keepalived"] if text else [])]
     wanted += ["locales"] if locale and locale not in locales.BUILT_IN else []
-    packages = ensure(machine, {"name": wanted}, check=check)
+    packages = ensure(machine, read_options(PackageOptions, {"name": wanted}), check=check)
     settings = list(time_zone(params["timezone"], Context(machine, check))) if params["timezone"] else []
     settings += locales.settings(machine, locale) if locale else []
     settings += service_check.settings(machine, pairs, addresses) if text else []

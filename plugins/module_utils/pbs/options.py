@@ -35,3 +35,17 @@ class DatastoreDisk:
 class DatastoreDiskOptions(MismatchOptions):
     config: list[DatastoreDisk] = option(origin="pbs_server_disks")
     """List of file systems."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Namespace:
+    store: str
+    """Name of the datastore on this server."""
+    ns: str = ""
+    """Namespace in it, such as V(site/rack). The root namespace if empty."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class CleanupOptions:
+    namespaces: list[Namespace]
+    """Where to look."""

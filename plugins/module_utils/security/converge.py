@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ..apt import packages
+from ..apt.options import PackageOptions
 from ..core import wording
 from ..core.effects import Change
 from ..core.errors import ProxmoxError
@@ -60,7 +61,7 @@ def _profile(machine: Machine, given: Mapping[str, Any], *, check: bool) -> tupl
         for path, text in {**jails.files, **mark}.items():
             machine.path(path).parent.mkdir(parents=True, exist_ok=True)
             write(machine.path(path), str(text), 0o644)
-        packages.ensure(machine, {"name": missing, "subscribed": False}, check=False)
+        packages.ensure(machine, PackageOptions(name=missing, subscribed=False), check=False)
     return missing, configuration.result(check=check)
 
 

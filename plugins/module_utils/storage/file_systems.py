@@ -16,13 +16,8 @@ from ..core import wording
 from ..core.effects import Declared
 from ..core.findings import Finding, listed
 from .mount_points import MOUNTS, NODE_MOUNTS
-from .options import RAID
+from .raid_levels import BTRFS_RAID, PARITY, RAID, STRIPED
 
-# The disks that a pool survives the loss of. A mirror has one less than disks.
-PARITY = {"single": 0, "raid10": 1, "raidz": 1, "raidz2": 2, "raidz3": 3, "draid": 1, "draid2": 2, "draid3": 3}
-BTRFS_RAID = ("single", "mirror", "raid10")
-# Levels of which a pool can have several vdevs. raid10 is that by itself.
-STRIPED = ("mirror", "raidz", "raidz2", "raidz3")
 # Options of the module that name ZFS pools
 CONSENTS = ("allow_import", "force_import", "allow_extend")
 # Packages by type. Proxmox VE does not depend on them.

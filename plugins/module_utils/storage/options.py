@@ -11,19 +11,7 @@ from typing import Literal
 
 from ..definitions.mismatches import MismatchOptions
 from ..definitions.option import option
-
-# The least number of disks (create_zpool in zfs.rs, PVE/API2/Disks/ZFS.pm). raid10 takes pairs.
-RAID = {
-    "single": 1,
-    "mirror": 2,
-    "raid10": 4,
-    "raidz": 3,
-    "raidz2": 4,
-    "raidz3": 5,
-    "draid": 3,
-    "draid2": 4,
-    "draid3": 5,
-}
+from .raid_levels import RAID
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -12,9 +12,11 @@ from typing import Any, Literal
 
 from ...module_utils.apt import networking_repair, secure_boot
 from ...module_utils.apt.enterprise import LAPSED, MIRROR
+from ...module_utils.apt.options import PackageOptions, Repository, RepositoryOptions
 from ...module_utils.core.effects import Change
 from ...module_utils.host import kernel_pin
 from ...module_utils.machine.answer import NodeInfo
+from ..inventory.values import arguments
 from ..steps.context import Data, Host
 from ..steps.model import Call, Problem, Work
 from .findings import Candidate, host_problems
@@ -128,18 +130,11 @@ class Product:
             return {}
         component = short + (RELEASES[suite].test if repository == "test" else f"-{repository}")
         keyring = self.keyring(host, suite, download=bool(self.value(host, "keyring_url")) or not installed)
-        return {
-            "config": [
-                {
-                    "name": self.source,
-                    "uri": self.url(host, repository),
-                    "suite": suite,
-                    "components": [component],
-                    **keyring,
-                }
-            ],
-            "disable": [rf"\b({short}-enterprise|{short}-no-subscription|{short}-test|{short}test)\b"],
-        }
+        source = arguments(
+            Repository, name=self.source, uri=self.url(host, repository), suite=suite, components=[component], **keyring
+        )
+        rivals = rf"\b({short}-enterprise|{short}-no-subscription|{short}-test|{short}test)\b"
+        return dict(arguments(RepositoryOptions, config=[source], disable=[rivals]))
 
     def switch_to_subscription(self, host: Host) -> Work:
         """For a host that this run has installed from the public repository, and has now given its key."""
@@ -185,12 +180,12 @@ def installing(names: Sequence[str], repositories: Data) -> Work:
     new = bool(repositories.get("changed"))
     if names or new:
         changes = [Change("install", name, new={"package": name}) for name in names]
-        yield Call({"name": names, "update": True, "subscribed": new}, changes)
+        yield Call(arguments(PackageOptions, name=list(names), update=True, subscribed=new), changes)
 
 
 def repairing_networking(host: Host) -> Work:
     if repairs := host.node.get("networking_repairs"):
-        yield Call({"networking": True}, networking_repair.describe(repairs))
+        yield Call(arguments(PackageOptions, networking=True), networking_repair.describe(repairs))
 
 
 def stopped(host: Host, services: Sequence[str]) -> list[str]:

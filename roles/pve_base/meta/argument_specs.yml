@@ -7,25 +7,27 @@ argument_specs:
       - Runs on nodes and backup servers before their first package is installed.
       - What a variable that is not set stands for stays as it is.
     options:
-      pve_base_proxy:
+      pve_base_proxy:  # generated
         type: str
-        description: URL of the proxy for APT, such as C(http://proxy.example.org:3128). An empty string removes the setting.
-      pve_base_proxy_username:
+        description: URL of APT's proxy for HTTP and HTTPS, such as V(http://proxy.example.org:3128), without a login. An
+          empty text removes it. If unset, it stays as it is.
+      pve_base_proxy_username:  # generated
         type: str
         description: User name for the proxy.
-      pve_base_proxy_password:
+      pve_base_proxy_password:  # generated
         type: str
         no_log: true
-        description: Password for the proxy.
-      pve_base_proxy_exceptions:
+        description: Password for the proxy. With a login, only root can read the file.
+      pve_base_proxy_exceptions:  # generated
         type: list
         elements: str
         default: []
-        description: Hosts that APT connects to directly, as they appear in the repository URLs.
-      pve_base_ca_certificates:
+        description: Hosts that APT connects to directly, as they stand in the URLs of their repositories.
+      pve_base_ca_certificates:  # generated
         type: list
         elements: str
-        description: PEM certificates of the authorities to trust. A certificate that is no longer listed is removed.
+        description: PEM certificates of authorities that the whole machine trusts. Those that were added this way and are
+          no longer listed are removed. Others are left alone.
       pve_base_guests:
         type: bool
         description: >-

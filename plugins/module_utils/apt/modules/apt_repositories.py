@@ -9,16 +9,18 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
-from ..repositories import ARGUMENTS, converge
+from ...definitions.option import read_options
+from ..options import RepositoryOptions
+from ..repositories import configure
 
 
 class AptRepositories(Operation):
     module = "apt_repositories"
-    arguments = ARGUMENTS
+    options = RepositoryOptions
     planned = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        return configure(read_options(RepositoryOptions, module.params), check=module.check_mode)
 
     documentation = """
 short_description: Manage Proxmox package repositories
@@ -29,34 +31,6 @@ description:
   - Other entries that match O(disable) are disabled in place, with C(Enabled) in deb822 files and as comments in one-line
     files. Nothing is deleted.
   - Package lists are not updated.
-options:
-  config:
-    description: The required repositories.
-    suboptions:
-      name:
-        description: Name of the file to create, without suffix. Only used if no entry exists.
-      uri:
-        description: URI of the repository.
-      suite:
-        description: Suite of the repository. For Proxmox VE, this is the code name of the Debian release.
-      components:
-        description: Components of the repository.
-      signed_by:
-        description: Absolute path of the keyring on the node.
-      keyring_url:
-        description: URL to download the keyring from, if the node has none or one with another O(config[].checksum).
-      checksum:
-        description: Checksum of the keyring, such as V(sha256:…).
-  disable:
-    description: Regular expressions for entries to disable, matched against C(URI SUITE COMPONENT …).
-  debian:
-    description:
-      - Additional components for Debian's own repositories, such as V(non-free-firmware).
-      - These are the enabled entries with the component C(main) and the suite O(debian_release), its updates or its security
-        updates, on any mirror.
-      - Repositories of others are left alone. They are recognized by their C(Release) file, or else by their key and file name.
-  debian_release:
-    description: Code name of the Debian release, required for O(debian).
 extends_documentation_fragment:
   - baremetal.proxmox.node
 notes:

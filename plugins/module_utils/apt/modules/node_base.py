@@ -8,19 +8,25 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ...definitions.changes import refuse
 from ...definitions.operation import Operation, Result
+from ...definitions.option import as_arguments, read_options
+from ...machine.configuration import Configuration
 from ...machine.machine import Machine, require_root
-from ..base import ARGUMENTS, converge
+from .. import base
+from ..options import BaseOptions
 
 
 class NodeBase(Operation):
     module = "node_base"
-    arguments = ARGUMENTS
+    options = BaseOptions
     planned = True
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
-        return converge(Machine(), module.params, check_mode=module.check_mode)
+        options, machine = read_options(BaseOptions, module.params), Machine()
+        refuse(list(base.check(as_arguments(options))))
+        return Configuration(machine, list(base.list_settings(machine, options))).result(check=module.check_mode)
 
     documentation = """
 short_description: Set the APT proxy and the CA certificates of a machine
@@ -29,19 +35,6 @@ description:
   - M(baremetal.proxmox.apt_repositories) downloads keyrings through the same proxy.
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  proxy:
-    description: URL of the proxy for HTTP and HTTPS, without a login. An empty text removes it. If unset, it stays as it is.
-  proxy_username:
-    description: User name for the proxy.
-  proxy_password:
-    description: Password for the proxy. With a login, only root can read the file.
-  proxy_exceptions:
-    description: Hosts that APT connects to directly, as they stand in the URLs of their repositories.
-  ca_certificates:
-    description:
-      - PEM certificates of authorities that the whole machine trusts.
-      - Those that this module has added and that are no longer listed are removed. Others are left alone.
 """
     examples = """
 - name: Use the proxy and the CA of the site

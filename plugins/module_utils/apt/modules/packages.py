@@ -13,21 +13,31 @@ from ansible.module_utils.basic import AnsibleModule
 from ...core.effects import Declared
 from ...core.wait import Deadline
 from ...definitions.operation import Operation, Result
-from ...machine.machine import Machine
-from .. import networking_repair
-from ..packages import ARGUMENTS, REQUIRED_IF, Apt, converge
+from ...definitions.option import read_options
+from ...machine.machine import Machine, require_root
+from .. import ceph_kernel, ceph_keys, networking_repair
+from ..options import PackageOptions
+from ..packages import Apt, ensure, read_ceph_versions
 
 
 class Packages(Operation):
     module = "packages"
-    arguments = {**ARGUMENTS, "networking": {"type": "bool", "default": False}}
-    relations = {"required_if": REQUIRED_IF}
+    options = PackageOptions
+    relations = {"required_if": [("background", True, ["record"])]}
 
     def converge(self, module: AnsibleModule) -> Result:
-        result = converge(module)
-        if not module.params["networking"] or module.params["background"]:
+        require_root()
+        options, machine = read_options(PackageOptions, module.params), Machine()
+        # no error, because the same run may upgrade the node first
+        if module.check_mode and options.ceph and (problem := ceph_keys.obstacle(machine, read_ceph_versions(machine))):
+            module.warn(f"{problem} If the node is in service, run the playbook upgrade.yml first.")
+        result = ensure(machine, options, check=module.check_mode)
+        is_limited = options.ceph and ceph_kernel.limitation(machine)
+        if is_limited and (problem := ceph_keys.kernel_problem(machine, read_ceph_versions(machine))):
+            module.warn(f"{problem} {ceph_kernel.HINT}")
+        if not options.networking or options.background:
             return result
-        apt = Apt(Machine(), Deadline(module.params["timeout"]))
+        apt = Apt(machine, Deadline(options.timeout))
         return networking_repair.repair(apt, cast(Declared, result), check=module.check_mode)
 
     documentation = """
@@ -40,47 +50,6 @@ description:
   - If the packages bring ifupdown2 to a host that uses DHCP, C(isc-dhcp-client) is installed first.
   - Before it installs a kernel or upgrades all packages, the module pins the present names of the NICs with files in
     C(/usr/local/lib/systemd/network). NICs that already have a link file or a udev rule are left alone.
-options:
-  name:
-    description: Packages to install, as for C(apt-get install).
-  update:
-    description: Download the package lists even if no package is missing.
-  upgrade:
-    description: Upgrade all installed packages before new ones are installed, as with C(apt-get dist-upgrade).
-  recommends:
-    description: Install recommended packages, too.
-  answers:
-    description: Answers to the questions of new packages, as for C(debconf-set-selections).
-  reload:
-    description: Services to reload after the installation.
-  record:
-    description:
-      - File in C(/var/lib/baremetal-proxmox) that exists until the module has succeeded. M(baremetal.proxmox.node_info) returns
-        it as C(unfinished).
-  background:
-    description:
-      - Return once the installation has started. The next call waits until it has ended, and repeats it if it failed.
-      - Requires O(record).
-  subscribed:
-    description: With V(false), it is no error if the package lists of Proxmox's enterprise repositories cannot be downloaded.
-  ceph:
-    description:
-      - O(name) lists the packages of Ceph. Fail if the storage library of Proxmox VE rejects the keys of this Ceph version.
-        Check mode only warns.
-      - Warn if the running or the pinned kernel is too old for those keys. From Proxmox VE 9 on, fail if Ceph has no monitor yet.
-      - On a node without Ceph, also fail if the library has a pending update, and upgrade the installed packages in O(name).
-  bootable:
-    description:
-      - Prepare the host for a reboot. Pin the names of the NICs, even if no package is missing.
-      - With Secure Boot, fail after the installation if the shim that the firmware starts does not fit the kernel.
-    version_added: 0.3.0
-  networking:
-    description:
-      - Afterwards, purge the remains of ifupdown if ifupdown2 has replaced it. A later purge would disable C(networking.service).
-      - Unmask and enable that service, unless another program, such as systemd-networkd, runs the network.
-    version_added: 0.7.0
-  timeout:
-    description: Seconds to wait for other installations.
 extends_documentation_fragment:
   - baremetal.proxmox.node
 """

@@ -10,17 +10,19 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ...api.connection import Api
 from ...definitions.operation import Result
+from ...definitions.option import read_options
 from ...resources.on_guests import OnGuests
 from ...resources.plain_vmids import TakesVmids
-from ..taking import ARGUMENTS, converge
+from ..options import BackupOptions
+from ..taking import take_backups
 
 
 class GuestBackup(TakesVmids, OnGuests):
     module = "guest_backup"
-    arguments = ARGUMENTS
+    options = BackupOptions
 
     def work(self, module: AnsibleModule, api: Api) -> Result:
-        return converge(module, api)
+        return take_backups(module, api, read_options(BackupOptions, module.params))
 
     documentation = """
 short_description: Back up guests now
@@ -35,28 +37,6 @@ notes:
   - All guests are checked before the first one is backed up.
   - A backup only counts if it has the kind and name of the guest, the storage has its key, and no verification has found it
     damaged.
-options:
-  guests:
-    description: Guests to back up. An item can be a plain VMID, as in V([110, 120]).
-    suboptions:
-      vmid:
-        description: VMID of the guest.
-  running:
-    description: Also back up all guests that are running.
-  storage:
-    description: Storage for the backups. Only with O(create=false) can it be left out, so that backups on all storages count.
-  max_age:
-    description:
-      - A backup that is younger than this is enough, such as V(90m), V(12h), V(7d) or V(2w).
-      - Without it, every run takes new backups.
-  create:
-    description: With V(false), the module takes no backup, and fails if a guest has none within O(max_age).
-  mode:
-    description: V(suspend) and V(stop) interrupt a running guest.
-  notes:
-    description: Notes of the backup, also of one that is young enough. A new one has the name of the guest by default.
-  protected:
-    description: Protect the backup from pruning and removal, also one that is young enough.
 """
     examples = """
 - name: Keep the state before the migration of the database

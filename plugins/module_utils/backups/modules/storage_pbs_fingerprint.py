@@ -11,15 +11,13 @@ from contextlib import closing
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import CONNECTION_SPEC, Client
-from ...core import identifiers, wording
+from ...core import wording
 from ...definitions.operation import Operation, Result
-
-_FINGERPRINT = r"(?:[0-9A-Fa-f]{2}:){31}[0-9A-Fa-f]{2}"
+from ...definitions.option import read_options
+from ..options import FingerprintOptions
 
 
 def replace(client: Client, previous: str, new: str, *, check: bool) -> Result:
-    identifiers.require("previous", previous, _FINGERPRINT, "a SHA-256 fingerprint")
-    identifiers.require("fingerprint", new, _FINGERPRINT, "a SHA-256 fingerprint")
     previous, new = previous.upper(), new.upper()
     rows = client.get("/storage", type="pbs") if client.installed and previous != new else ()
     names = sorted(row["storage"] for row in rows if str(row.get("fingerprint")).upper() == previous)
@@ -34,13 +32,14 @@ def replace(client: Client, previous: str, new: str, *, check: bool) -> Result:
 
 class StoragePbsFingerprint(Operation):
     module = "storage_pbs_fingerprint"
-    arguments = {"previous": {"type": "str", "required": True}, "fingerprint": {"type": "str", "required": True}}
+    options = FingerprintOptions
     connection = CONNECTION_SPEC
     api = True
 
     def converge(self, module: AnsibleModule) -> Result:
+        options = read_options(FingerprintOptions, module.params)
         with closing(Client.from_module(module)) as client:
-            return replace(client, module.params["previous"], module.params["fingerprint"], check=module.check_mode)
+            return replace(client, options.previous, options.fingerprint, check=module.check_mode)
 
     documentation = """
 short_description: Make a cluster trust the new certificate of a backup server
@@ -49,11 +48,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.internal
-options:
-  previous:
-    description: SHA-256 fingerprint of the former certificate.
-  fingerprint:
-    description: That of the new one.
 attributes:
   check_mode:
     description: Returns what would change, without changing anything.

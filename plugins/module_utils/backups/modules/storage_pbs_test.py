@@ -13,23 +13,21 @@ from ansible.module_utils.basic import AnsibleModule
 from ...api.backup_proof import prove
 from ...api.client import Client
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.machine import Machine
-
-ARGUMENTS = {
-    "storages": {"type": "list", "elements": "str", "required": True},
-    "force": {"type": "bool", "default": False},
-}
+from ..options import StorageTestOptions
 
 
 class StoragePbsTest(Operation):
     module = "storage_pbs_test"
-    arguments = ARGUMENTS
+    options = StorageTestOptions
     api = True
 
     def converge(self, module: AnsibleModule) -> Result:
+        options = read_options(StorageTestOptions, module.params)
         with closing(Client.local(reads=True)) as client:
-            names = list(dict.fromkeys(module.params["storages"]))
-            return prove(client, Machine(), names, force=module.params["force"], check=module.check_mode)
+            names = list(dict.fromkeys(options.storages))
+            return prove(client, Machine(), names, force=options.force, check=module.check_mode)
 
     documentation = """
 short_description: Test storages on a backup server with a small backup
@@ -48,11 +46,6 @@ extends_documentation_fragment:
 attributes:
   diff_mode:
     support: none
-options:
-  storages:
-    description: IDs of storages of the type C(pbs).
-  force:
-    description: Also test storages that have passed with their present settings.
 """
     examples = """
 - name: Test a storage

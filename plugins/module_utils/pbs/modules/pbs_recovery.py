@@ -15,8 +15,10 @@ from ...api.client import Client
 from ...api.connection import Api
 from ...api.product import BACKUP_SERVER
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.machine import Machine
-from ..recovery.run import ARGUMENTS, converge
+from ..recovery.options import RecoveryOptions
+from ..recovery.run import advance
 
 
 def _local(module: AnsibleModule) -> Client:
@@ -26,7 +28,7 @@ def _local(module: AnsibleModule) -> Client:
 
 class PbsRecovery(Operation):
     module = "pbs_recovery"
-    arguments = ARGUMENTS
+    options = RecoveryOptions
     api = True
 
     def __init__(self, connect: Callable[[AnsibleModule], Client] = _local, machine: Machine | None = None) -> None:
@@ -34,7 +36,7 @@ class PbsRecovery(Operation):
 
     def converge(self, module: AnsibleModule) -> Result:
         with closing(Api(self.connect(module))) as api:
-            return converge(api, self.machine, module.params, check=module.check_mode)
+            return advance(api, self.machine, read_options(RecoveryOptions, module.params), check=module.check_mode)
 
     documentation = """
 short_description: Copy the backups of a lost backup server back from their copies
@@ -43,66 +45,6 @@ description:
   - Each step can be repeated after an interruption. C(/var/lib/baremetal-proxmox/recovery) records what has to be put back.
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  server:
-    description: Name of the recovered server. A server takes part in one recovery at a time.
-  state:
-    description:
-      - V(held) stops the sync and prune jobs of O(datastores) and O(copies), and waits for their running tasks. For
-        O(datastores), it also stops garbage collection, and removes the ACL entries on and below them that allow writing.
-      - V(shared) lets the token C(baremetal-recovery@pbs!copy) read O(copies). Its secret is in
-        C(/var/lib/baremetal-proxmox/recovery.token).
-      - V(copied) pulls from O(sources), fails unless this server then has all their snapshots, and sets the O(owners).
-      - V(released) undoes V(held) and V(shared). Jobs with C(remove_vanished) then remove whatever was not copied back.
-  datastores:
-    description: The datastores that are recovered on this server.
-  copies:
-    description: The places on this server that have copies.
-    suboptions:
-      store:
-        description: Name of the datastore.
-      ns:
-        description: Namespace at which the copy begins. The root namespace if empty.
-      max_depth:
-        description: Levels of namespaces below it. All if unset.
-  sources:
-    description: The copies to pull from.
-    suboptions:
-      store:
-        description: Datastore on this server.
-      ns:
-        description: Namespace on this server. The root namespace if empty.
-      host:
-        description: Address of the server with the copy.
-      port:
-        description: Its port.
-      fingerprint:
-        description: SHA-256 fingerprint of its certificate.
-      secret:
-        description: Secret of the token that V(shared) has created there.
-      remote_store:
-        description: Datastore with the copy.
-      remote_ns:
-        description: Namespace at which the copy begins.
-      max_depth:
-        description: Levels of namespaces below it. All if unset.
-      snapshots:
-        description: Number of snapshots in RV(copies). The module fails if the token sees fewer.
-  owners:
-    description: Owners of the groups. Other groups keep theirs, which is C(root@pam) for new ones.
-    suboptions:
-      store:
-        description: Name of the datastore.
-      ns:
-        description: Namespace of the groups, without those below it. The root namespace if empty.
-      group:
-        description: A single group, such as V(vm/100).
-      prefixes:
-        description: Only the groups whose names begin with one of these, such as V(vm/), and only if they had no owner but root.
-      owner:
-        description: User or API token.
-      comment:
-        description: Create the token with this comment if it does not exist. Its secret is discarded.
 """
     examples = """
 - name: Hold the jobs that could remove the copy

@@ -17,15 +17,8 @@ from ...api.backup_trial import PREFIX
 from ...api.client import BACKUP_CONNECTION_SPEC, Client
 from ...core.effects import Change, Declared
 from ...definitions.operation import Operation, Result
-
-ARGUMENTS = {
-    "namespaces": {
-        "type": "list",
-        "elements": "dict",
-        "required": True,
-        "options": {"store": {"type": "str", "required": True}, "ns": {"type": "str", "default": ""}},
-    }
-}
+from ...definitions.option import read_options
+from ..options import CleanupOptions
 
 
 def remove(client: Client, store: str, ns: str, *, check: bool) -> Iterator[str]:
@@ -39,15 +32,15 @@ def remove(client: Client, store: str, ns: str, *, check: bool) -> Iterator[str]
 
 class PbsTestCleanup(Operation):
     module = "pbs_test_cleanup"
-    arguments = ARGUMENTS
+    options = CleanupOptions
     connection = BACKUP_CONNECTION_SPEC
     api = True
 
     def converge(self, module: AnsibleModule) -> Result:
         found: list[str] = []
         with closing(Client.backup_server(module)) as client:
-            for one in module.params["namespaces"]:
-                found += remove(client, one["store"], one["ns"], check=module.check_mode)
+            for one in read_options(CleanupOptions, module.params).namespaces:
+                found += remove(client, one.store, one.ns, check=module.check_mode)
         diff = {"before": {"groups": found}, "after": {"groups": []}}
         changes = [Change("remove", f"test backup {name}") for name in found]
         return Declared({"changed": bool(found), "removed": found, "diff": diff}, *changes)
@@ -69,14 +62,6 @@ attributes:
     support: full
   platform:
     platforms: debian
-options:
-  namespaces:
-    description: Where to look.
-    suboptions:
-      store:
-        description: Name of the datastore.
-      ns:
-        description: Namespace, such as V(site/rack). The root namespace if empty.
 """
     examples = """
 - name: Remove the test backups of a cluster

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import asdict
 from typing import Any
 
 from ...api.connection import Api
-from ...api.product import BACKUP_SERVER
 from ...core import wording
 from ...core.effects import Declared
 from ...core.errors import InputError
@@ -21,33 +21,9 @@ from ...machine.machine import Machine
 from ..resources import contents
 from ..resources.common import AUTHID, ID, NAMESPACE, SAFE
 from . import copying, hold, sharing
+from .options import RecoveryOptions
 from .record import Record
 
-_REQUIRED = {"type": "str", "required": True}
-_NS = {"type": "str", "default": ""}
-_PLACE = {"store": _REQUIRED, "ns": _NS}
-_SOURCE = {
-    **_PLACE,
-    "host": _REQUIRED,
-    "port": {"type": "int", "default": BACKUP_SERVER.port},
-    "fingerprint": _REQUIRED,
-    "secret": {**_REQUIRED, "no_log": True},
-    "remote_store": _REQUIRED,
-    "remote_ns": _NS,
-    "max_depth": {"type": "int"},
-    "snapshots": {"type": "int", "required": True},
-}
-_OWNER = {**_PLACE, "group": {"type": "str"}, "owner": _REQUIRED, "comment": {"type": "str"}}
-_OWNER["prefixes"] = {"type": "list", "elements": "str"}
-_LIST = {"type": "list", "elements": "dict", "default": []}
-ARGUMENTS = {
-    "server": _REQUIRED,
-    "state": {"type": "str", "required": True, "choices": ["held", "shared", "copied", "released"]},
-    "datastores": {**_LIST, "elements": "str"},
-    "copies": {**_LIST, "options": {**_PLACE, "max_depth": {"type": "int"}}},
-    "sources": {**_LIST, "options": _SOURCE},
-    "owners": {**_LIST, "options": _OWNER},
-}
 _GROUP = {"pattern": rf"(?:vm|ct|host)/{SAFE}", "meaning": "a group such as vm/100"}
 _FORMS = {"store": ID, "remote_store": ID, "ns": NAMESPACE, "remote_ns": NAMESPACE, "owner": AUTHID, "group": _GROUP}
 # A datastore may take days to copy
@@ -62,14 +38,16 @@ def malformed(name: str, items: Sequence[Mapping[str, Any]]) -> Iterator[Finding
                 yield expected(form["meaning"], item[key]).finding.inside(f"{name}[{index}].{key}")
 
 
-def converge(api: Api, machine: Machine, params: Mapping[str, Any], *, check: bool) -> dict[str, Any]:
-    lists = {name: params[name] for name in ("copies", "sources", "owners")}
-    lists["datastores"] = [{"store": name} for name in params["datastores"]]
+def advance(api: Api, machine: Machine, options: RecoveryOptions, *, check: bool) -> dict[str, Any]:
+    """Bring the recovery into its next state."""
+    plain = asdict(options)
+    lists = {name: plain[name] for name in ("copies", "sources", "owners")}
+    lists["datastores"] = [{"store": name} for name in options.datastores]
     refuse([finding for name, items in lists.items() for finding in malformed(name, items)])
     api.patience = _PATIENCE
-    server, state = params["server"], params["state"]
+    server, state = options.server, options.state
     if state == "held":
-        return _result("hold", hold.hold(api, machine, server, params["datastores"], params["copies"], check=check))
+        return _result("hold", hold.hold(api, machine, server, options.datastores, lists["copies"], check=check))
     record = Record.read(machine, server)
     if state == "released":
         if record and api.installed and not check:
@@ -80,14 +58,14 @@ def converge(api: Api, machine: Machine, params: Mapping[str, Any], *, check: bo
     if record is None and not check:
         raise InputError(f"this server is not held for the recovery of {server}.", hint="Run state: held first.")
     if state == "shared":
-        found = sharing.survey(api, params["copies"])
-        changes = sharing.share(api, machine, params["copies"], check=check)
+        found = sharing.survey(api, lists["copies"])
+        changes = sharing.share(api, machine, lists["copies"], check=check)
         return {**_result("share", changes), "copies": found}
-    copies = [copying.Copy(api, machine, record or Record(server), one) for one in params["sources"]]
+    copies = [copying.Copy(api, machine, record or Record(server), one) for one in lists["sources"]]
     if check:
         counts = {one.title: len(contents.lacking(one.theirs(), one.ours())) for one in copies}
         return _result("copy", [f"{count} snapshots from {title}" for title, count in counts.items() if count])
-    return _copy(api, record or Record(server), copies, params["owners"])
+    return _copy(api, record or Record(server), copies, lists["owners"])
 
 
 def _copy(

@@ -13,9 +13,12 @@ from dataclasses import replace
 from typing import Any
 
 from ....module_utils.api import master_key
+from ....module_utils.backups.options import StorageTestOptions
 from ....module_utils.core.effects import Change
 from ....module_utils.machine.answer import NodeInfo, StorageInfo
+from ....module_utils.pbs.options import CleanupOptions, Namespace
 from ...guests.phases import inner_servers
+from ...inventory.values import arguments
 from ...steps import recovering, removals
 from ...steps.context import Data, Host, cached
 from ...steps.model import Call, Note, Phase, Problem, Unknown, Work
@@ -133,7 +136,7 @@ def existing_keys(host: Host) -> Work:
     namespaces: dict[str, list[Data]] = {}
     for storage in storages_of(host):
         if storage.key_missing and not _observed(host).state(storage).get("encryption_key"):
-            place = {"store": storage.get("datastore"), "ns": storage.get("namespace")}
+            place = arguments(Namespace, store=storage.get("datastore"), ns=storage.get("namespace"))
             namespaces.setdefault(storage.server.name, []).append(place)
     return (Call({"namespaces": places}, on=name) for name, places in namespaces.items())
 
@@ -227,16 +230,18 @@ def tests(host: Host) -> Work:
             due = [one.name for one in storages if one.name not in tested]
             yield from (Unknown(f"whether a test backup to the storage {one} works") for one in due)
         elif not host.run.check_mode:
-            yield Call({"storages": [one.name for one in storages]}, on=name)
+            yield Call(arguments(StorageTestOptions, storages=[one.name for one in storages]), on=name)
 
 
 @PHASE.step("pbs_test_cleanup", part_of="backup.tests")
 def cleanup(host: Host) -> Work:
     tested = {name for one in host.answer("backup.tests").get("results", ()) for name in one.get("tested", ())}
-    places: dict[str, list[Data]] = {}
+    places: dict[str, list[Any]] = {}
     for one in (one for one in storages_of(host) if one.name in tested):
-        places.setdefault(one.server.name, []).append({"store": one.get("datastore"), "ns": one.get("namespace")})
-    return (Call({"namespaces": found}, on=name) for name, found in places.items())
+        places.setdefault(one.server.name, []).append(
+            arguments(Namespace, store=one.get("datastore"), ns=one.get("namespace"))
+        )
+    return (Call(arguments(CleanupOptions, namespaces=found), on=name) for name, found in places.items())
 
 
 def places(host: Host) -> dict[str, list[Storage]]:

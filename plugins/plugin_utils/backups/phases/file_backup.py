@@ -10,10 +10,15 @@ import base64
 import json
 from collections.abc import Collection, Iterator
 from itertools import chain
+from typing import Any
 
 from ....module_utils.api.file_backup_jobs import key_text
+from ....module_utils.apt.options import Repository
+from ....module_utils.backups.options import FileBackupOptions
+from ....module_utils.pbs.options import CleanupOptions, Namespace
 from ...apt import debian
 from ...guests.phases import guest
+from ...inventory.values import arguments
 from ...steps.context import Data, Host, cached
 from ...steps.model import Call, Phase, Problem, Work
 from .. import file_backups
@@ -38,7 +43,8 @@ def _cluster(node: Host) -> str:
 @NODES.step("file_backup", leaf=True)
 def jobs(host: Host) -> Work:
     if own := file_backups.of_node(host.values[VARIABLE], host.name):
-        yield Call({"config": [file_backups.options(job, _cluster(host), host.name) for job in own]})
+        config: list[Any] = [file_backups.options(job, _cluster(host), host.name) for job in own]
+        yield Call(host.values.fill("pve_backup", FileBackupOptions, config=config))
 
 
 @cached
@@ -134,23 +140,19 @@ def _is_cluster_key(node: Host, key: object) -> bool:
     return bool(own and own in others)
 
 
-def _client_source(node: Host) -> Data:
+def _client_source(node: Host) -> Any:
     """The static client of any suite runs on all releases of Debian and Ubuntu (docs/installation.rst)."""
-    source = {
-        "name": "pbs-client",
-        "uri": node.values["pve_backup_client_url"],
-        "suite": "trixie",
-        "components": ["main"],
-    }
-    keyring = debian.PVE.keyring(node, "trixie", download=True)
-    return {**source, **keyring, "signed_by": "/etc/apt/keyrings/pbs-client.gpg"}
+    keyring = debian.PVE.keyring(node, "trixie", download=True) | {"signed_by": "/etc/apt/keyrings/pbs-client.gpg"}
+    url = node.values["pve_backup_client_url"]
+    return arguments(Repository, name="pbs-client", uri=url, suite="trixie", components=["main"], **keyring)
 
 
 @GUESTS.step("file_backup", leaf=True)
 def timers(host: Host) -> Work:
     if not (own := _own(host)):
         return
-    node, config = host.run.host(host.run.nodes[0]), []
+    node = host.run.host(host.run.nodes[0])
+    config: list[Any] = []
     for job, account in own:
         if job.get("encryption_key") and _is_cluster_key(node, job["encryption_key"]):
             yield Problem(
@@ -161,14 +163,16 @@ def timers(host: Host) -> Work:
         options = file_backups.options(job, _cluster(node), host.name)
         options.pop("storage", None)
         config.append({**options, **(_login(host, job, account) if account else {})})
-    source = {"client_source": _client_source(node)} if any(account for _job, account in own) else {}
-    yield Call({"config": config, **source})
+    source = _client_source(node) if any(account for _job, account in own) else None
+    yield Call(node.values.fill("pve_backup", FileBackupOptions, config=config, client_source=source))
 
 
 @GUESTS.step("pbs_test_cleanup", part_of="guest_files.timers")
 def cleanup(host: Host) -> Work:
     tested = host.answer("guest_files.timers").get("tested", ())
-    places: dict[str, list[Data]] = {}
+    places: dict[str, list[Any]] = {}
     for own in (account.own for job, account in _own(host) if account and job["name"] in tested):
-        places.setdefault(own.server.name, []).append({"store": own.get("datastore"), "ns": own.get("namespace")})
-    return (Call({"namespaces": found}, on=name) for name, found in places.items())
+        places.setdefault(own.server.name, []).append(
+            arguments(Namespace, store=own.get("datastore"), ns=own.get("namespace"))
+        )
+    return (Call(arguments(CleanupOptions, namespaces=found), on=name) for name, found in places.items())

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ....module_utils.apt.options import PackageOptions
 from ....module_utils.ceph.options import DaemonOptions, InitOptions, ManagerModuleOptions
 from ....module_utils.ceph.osd.options import OsdDisk, OsdOptions
 from ....module_utils.core.effects import DESTROYS, Change
@@ -96,11 +97,17 @@ def install(host: Host) -> Work:
     changes = [Change("install", "Ceph")] if due else []
     changes += [Change("stop", "until upgrade.yml has run")] if node.get("ceph_key_rejected") else []
     if changes or moved or plan(host).new:
-        options = {"recommends": False, "reload": ["pvedaemon", "pveproxy"], "record": "ceph", "ceph": True}
-        yield Call(
-            {"name": list(PACKAGES) if due else [], "update": moved, "background": host.run.background, **options},
-            changes,
+        options = arguments(
+            PackageOptions,
+            name=list(PACKAGES) if due else [],
+            update=moved,
+            recommends=False,
+            reload=["pvedaemon", "pveproxy"],
+            record="ceph",
+            background=host.run.background,
+            ceph=True,
         )
+        yield Call(options, changes)
 
 
 @PHASE.step("ceph_init", once=True, delegates=True, anywhere=True)

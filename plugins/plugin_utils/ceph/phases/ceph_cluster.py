@@ -6,9 +6,11 @@
 
 from __future__ import annotations
 
+from ....module_utils.apt.options import Repository, RepositoryOptions
 from ....module_utils.machine.answer import NodeInfo
 from ...apt import debian
 from ...common.awx import in_stable_order
+from ...inventory.values import arguments
 from ...steps.context import Data, Host, cached
 from ...steps.model import Call, Work
 from ..layout import KINDS, Daemons, Layout, Networks, Source
@@ -98,11 +100,13 @@ def repository(host: Host, name: str, satellite: str = "") -> Work:
     """For the release C(name). On a node, the phase host has installed the keyring."""
     chosen = component(host, satellite)
     if name and chosen != "manual":
-        suite = nodes(host)[satellite or host.name]["debian"]["release"]
-        keyring = debian.PVE.keyring(host, suite or "", download=bool(satellite))
+        suite = nodes(host)[satellite or host.name]["debian"]["release"] or ""
+        keyring = debian.PVE.keyring(host, suite, download=bool(satellite))
         keyring |= {} if satellite else host.values.pick(signed_by="pve_ceph_keyring")
-        source = {"name": "ceph", "uri": url(host, name, satellite), "suite": suite, "components": [chosen], **keyring}
-        yield Call({"config": [source], "disable": ["/debian/ceph-"]}, on=satellite)
+        source = arguments(
+            Repository, name="ceph", uri=url(host, name, satellite), suite=suite, components=[chosen], **keyring
+        )
+        yield Call(arguments(RepositoryOptions, config=[source], disable=["/debian/ceph-"]), on=satellite)
 
 
 def described(host: Host) -> bool:
@@ -110,7 +114,7 @@ def described(host: Host) -> bool:
     return bool(host.values["pve_ceph_mons"])
 
 
-def administered(host: Host, arguments: Data) -> Work:
+def administered(host: Host, options: Data) -> Work:
     """A call for the whole cluster."""
     if first := plan(host).first:
-        yield Call(arguments, on=first)
+        yield Call(options, on=first)

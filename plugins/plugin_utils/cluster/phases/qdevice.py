@@ -10,7 +10,9 @@ import base64
 from contextlib import suppress
 from pathlib import Path
 
+from ....module_utils.apt.options import PackageOptions
 from ....module_utils.core.effects import Change
+from ...inventory.values import arguments
 from ...steps import members, selection
 from ...steps.context import Data, Host
 from ...steps.model import Call, Note, Phase, Work
@@ -50,12 +52,12 @@ def sets_up(host: Host) -> bool:
 
 @PHASE.step("packages", part_of="qdevice.vote")
 def client_package(_host: Host) -> Work:
-    yield Call({"name": ["corosync-qdevice"]}, ())
+    yield Call(arguments(PackageOptions, name=["corosync-qdevice"]), ())
 
 
 @PHASE.step("packages", part_of="qdevice.vote")
 def server_package(_host: Host) -> Work:
-    yield Call({"name": ["corosync-qnetd"]}, ())
+    yield Call(arguments(PackageOptions, name=["corosync-qnetd"]), ())
 
 
 @PHASE.step("ansible.builtin.slurp", reads=True, checkable=False)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import shlex
 
 from ....module_utils.apt import base
+from ....module_utils.apt.options import BaseOptions
 from ....module_utils.definitions.changes import refuse
 from ...apt.findings import foreign_member
 from ...steps.context import Data, Host, node_of
@@ -20,7 +21,7 @@ _LOGIN = ("proxy_username", "proxy_password")
 
 def options(host: Host) -> Data:
     """Empty if the inventory sets neither."""
-    given = host.values.pick(**{name: f"pve_base_{name}" for name in base.ARGUMENTS})
+    given: Data = host.values.fill("pve_base", BaseOptions)
     return given if given.keys() & {"proxy", "ca_certificates"} else {}
 
 

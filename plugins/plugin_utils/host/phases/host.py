@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ....module_utils.apt.options import PackageOptions, RepositoryOptions
 from ....module_utils.core.effects import Change
 from ....module_utils.host.options import HostOptions, SettingsOptions
 from ....module_utils.host.settings import find_packages
@@ -96,11 +97,10 @@ def _sources(host: Host, *, installed: bool) -> Data:
     # a node with Ceph keeps the repository that Ceph is updated from
     if found and PVE.repository(host) != "enterprise" and not host.node["packages"]["ceph-base"]:
         found["disable"].append(r"^https://enterprise\.proxmox\.com/debian/ceph-")
-    firmware = {
-        "debian": ["non-free-firmware"] if _microcode(host) else [],
-        "debian_release": host.node["debian"]["release"],
-    }
-    return dict(found and found | firmware)
+    firmware = ["non-free-firmware"] if _microcode(host) else []
+    return found and arguments(
+        RepositoryOptions, **found, debian=firmware, debian_release=host.node["debian"]["release"]
+    )
 
 
 @PHASE.decision
@@ -135,7 +135,7 @@ def address(host: Host) -> Work:
 @PHASE.step("packages")
 def libraries(host: Host) -> Work:
     if _key_first(host) and (names := debian.libraries(host)):
-        yield Call({"name": names, "subscribed": False}, [Change("install", one) for one in names])
+        yield Call(arguments(PackageOptions, name=names, subscribed=False), [Change("install", one) for one in names])
 
 
 @PHASE.step("resources", leaf=True)
@@ -185,7 +185,9 @@ def install(host: Host) -> Work:
         names = list(dict.fromkeys(["proxmox-ve", *own, *needed, *_kernel(host)]))
         answers = ["postfix postfix/main_mailer_type select Local only"]
         change = Change("upgrade", "Debian and install Proxmox VE", new={"packages": names})
-        options = {"name": names, "upgrade": True, "answers": answers, "record": "install", "networking": True}
+        options = arguments(
+            PackageOptions, name=names, upgrade=True, answers=answers, record="install", networking=True
+        )
         yield Call(options, [change])
 
 

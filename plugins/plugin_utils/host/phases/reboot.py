@@ -7,8 +7,10 @@
 from __future__ import annotations
 
 from ....module_utils.apt import architectures
+from ....module_utils.apt.options import PackageOptions
 from ....module_utils.core.effects import INTERRUPTS, Change
 from ...apt import debian
+from ...inventory.values import arguments
 from ...steps import gate
 from ...steps.context import Host, node_of
 from ...steps.model import Call, Note, Phase, Problem, Work
@@ -90,7 +92,7 @@ def prepare(host: Host) -> Work:
     """On all hosts before the first of them reboots. The kernel may also be from somebody else."""
     if list(node(host)) and not host.node["container"]:
         names = [] if host.node["kernel"]["proxmox"] or not _switches(host) else debian.signed_boot(host)
-        yield Call({"name": names, "bootable": True}, ())
+        yield Call(arguments(PackageOptions, name=names, bootable=True), ())
 
 
 @PHASE.step("cluster_gate", part_of="reboot.node", checkable=False)

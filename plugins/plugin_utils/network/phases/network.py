@@ -9,9 +9,11 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import Any
 
+from ....module_utils.apt.options import PackageOptions
 from ....module_utils.core.effects import Change
 from ....module_utils.network.options import NetworkOptions
 from ...apt.findings import foreign_member
+from ...inventory.values import arguments
 from ...steps import gate
 from ...steps.context import Data, Host
 from ...steps.model import Call, Phase, Problem, Work
@@ -140,7 +142,7 @@ def check(host: Host) -> Work:
 def package_lists(host: Host) -> Work:
     """A node from the ISO has the enterprise repositories until the phase host."""
     if _missing(host):
-        yield Call({"update": True, "subscribed": False}, ())
+        yield Call(arguments(PackageOptions, update=True, subscribed=False), ())
 
 
 @PHASE.step("ansible.builtin.apt", part_of="network.change")
@@ -157,7 +159,7 @@ def packages(host: Host) -> Work:
 @PHASE.step("packages", part_of="network.change")
 def remains(host: Host) -> Work:
     if "ifupdown2" in _missing(host):
-        yield Call({"networking": True}, ())
+        yield Call(arguments(PackageOptions, networking=True), ())
 
 
 def _leave_address(host: Host) -> Work:

@@ -9,9 +9,12 @@ from __future__ import annotations
 import base64
 import re
 from collections.abc import Iterator
+from typing import Any
 
+from ....module_utils.api.product import BACKUP_SERVER
 from ....module_utils.core.findings import listed, missing
 from ....module_utils.pbs.recovery import sharing
+from ....module_utils.pbs.recovery.options import KeptCopy, Owner, RecoveryOptions, Source
 from ....module_utils.pbs.recovery.run import malformed
 from ....module_utils.pbs.resources.common import SAFE
 from ....module_utils.pbs.resources.contents import joined
@@ -19,6 +22,7 @@ from ...backups import sync_copies
 from ...backups.file_backups import Account
 from ...backups.phases import backup
 from ...backups.storages import Storage
+from ...inventory.values import arguments
 from ...steps.context import Data, Host, cached
 from ...steps.model import Call, Note, Phase, Problem, Work
 from . import backup_server
@@ -40,13 +44,9 @@ def _copies(host: Host) -> list[sync_copies.Copy]:
     return [one for one in found if backup_server.recovers(lost, one.store)]
 
 
-def _kept(host: Host) -> list[Data]:
+def _kept(host: Host) -> list[Any]:
     own = [one for one in _copies(host) if one.keeper == host.name]
-    return [{"store": one.kept_store, "ns": one.kept_ns, "max_depth": one.max_depth} for one in own]
-
-
-def _call(host: Host, state: str, **options: object) -> Call:
-    return Call({"server": _lost(host).name, "state": state, **options})
+    return [arguments(KeptCopy, store=one.kept_store, ns=one.kept_ns, max_depth=one.max_depth) for one in own]
 
 
 @PHASE.decision
@@ -106,13 +106,15 @@ def check(host: Host) -> Work:
 def hold(host: Host) -> Work:
     stores = sorted({one.store for one in _copies(host)}) if lost(host) else []
     if stores or _kept(host):
-        yield _call(host, "held", datastores=stores, copies=_kept(host))
+        yield Call(
+            arguments(RecoveryOptions, server=_lost(host).name, state="held", datastores=stores, copies=_kept(host))
+        )
 
 
 @PHASE.step("pbs_recovery")
 def share(host: Host) -> Work:
     if _kept(host) and not (host.run.check_mode and lost(host)):
-        yield _call(host, "shared", copies=_kept(host))
+        yield Call(arguments(RecoveryOptions, server=_lost(host).name, state="shared", copies=_kept(host)))
 
 
 @PHASE.step(reads=True)
@@ -140,22 +142,23 @@ def _surveyed(host: Host) -> Iterator[tuple[sync_copies.Copy, Host, Data]]:
             yield one, keeper, seen
 
 
-def _source(host: Host, copy: sync_copies.Copy, keeper: Host, seen: Data) -> Data:
+def _source(host: Host, copy: sync_copies.Copy, keeper: Host, seen: Data) -> Any:
     address = (
         "localhost" if keeper.name == host.name else copy.remote.get("host") or keeper.values["pbs_server_address"]
     )
-    return {
-        "store": copy.store,
-        "ns": copy.ns,
-        "host": address,
-        **({"port": copy.remote["port"]} if copy.remote.get("port") else {}),
-        "fingerprint": keeper.answer("recovery.certificate")["fingerprint"],
-        "secret": base64.b64decode(keeper.result(_ACCESS)["content"]).decode().strip(),
-        "remote_store": copy.kept_store,
-        "remote_ns": copy.kept_ns,
-        "max_depth": copy.max_depth,
-        "snapshots": seen["snapshots"],
-    }
+    return arguments(
+        Source,
+        store=copy.store,
+        ns=copy.ns,
+        host=address,
+        port=copy.remote.get("port") or BACKUP_SERVER.port,
+        fingerprint=keeper.answer("recovery.certificate")["fingerprint"],
+        secret=base64.b64decode(keeper.result(_ACCESS)["content"]).decode().strip(),
+        remote_store=copy.kept_store,
+        remote_ns=copy.kept_ns,
+        max_depth=copy.max_depth,
+        snapshots=seen["snapshots"],
+    )
 
 
 def _storages(host: Host) -> list[Storage]:
@@ -165,7 +168,7 @@ def _storages(host: Host) -> list[Storage]:
     return [one for one in found if one.server.name == _lost(host).name and one.get("datastore") in stores]
 
 
-def _owners(host: Host) -> list[Data]:
+def _owners(host: Host) -> list[Any]:
     """The namespaces tell which guests have file backups, also those that have left the inventory."""
     spaces = {
         (one.store, joined(one.ns, name)) for one, _keeper, seen in _surveyed(host) for name in seen["namespaces"]
@@ -178,9 +181,11 @@ def _owners(host: Host) -> list[Data]:
     comments = {one.token: comment for one, comment in known}
     nodes = [f"host/{host.run.host(name).values['pve_host_name']}-" for name in host.run.nodes]
     # other clients may share the namespace of the cluster, but not that of a guest
-    limits = {one.token: {"prefixes": ["vm/", "ct/", *nodes]} for one in _storages(host)}
+    limits = {one.token: ["vm/", "ct/", *nodes] for one in _storages(host)}
     derived = [
-        {"store": one.get("datastore"), "ns": one.get("namespace"), "owner": one.token, **limits.get(one.token, {})}
+        arguments(
+            Owner, store=one.get("datastore"), ns=one.get("namespace"), owner=one.token, prefixes=limits.get(one.token)
+        )
         for one, _comment in known
     ]
     given = [{key: value for key, value in one.items() if value} for one in host.values.get(_OWNERS) or ()]
@@ -191,7 +196,9 @@ def _owners(host: Host) -> list[Data]:
 def copy(host: Host) -> Work:
     if lost(host):
         sources = [_source(host, one, keeper, seen) for one, keeper, seen in _surveyed(host) if seen["snapshots"]]
-        yield _call(host, "copied", sources=sources, owners=_owners(host))
+        yield Call(
+            arguments(RecoveryOptions, server=_lost(host).name, state="copied", sources=sources, owners=_owners(host))
+        )
 
 
 @PHASE.step("pbs_recovery")
@@ -199,4 +206,4 @@ def release(host: Host) -> Work:
     if _lost(host).answer("recovery.copy").get("compared") is not True:
         yield Problem(f"{host.name}: {_lost(host).name} has not been compared with its copies, so all jobs stay held.")
     elif lost(host) or _kept(host):
-        yield _call(host, "released")
+        yield Call(arguments(RecoveryOptions, server=_lost(host).name, state="released"))

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
+from ....module_utils.apt.options import PackageOptions
 from ....module_utils.core.effects import Change
 from ....module_utils.interfaces import networking
 from ....module_utils.pbs.options import DatastoreDiskOptions
@@ -21,6 +22,7 @@ from ...backups.phases import backup_conflicts
 from ...guests.phases import inner_servers
 from ...hooks.phases import hooks
 from ...host.phases import base
+from ...inventory.values import arguments
 from ...resources.phases import resources
 from ...steps import mismatches, removals
 from ...steps.context import READ, Data, Host, node_of
@@ -145,7 +147,7 @@ def key_first(host: Host) -> bool:
 @PHASE.step("packages")
 def libraries(host: Host) -> Work:
     if key_first(host) and (names := debian.missing(host, debian.PYTHON_PACKAGES)):
-        yield Call({"name": names, "subscribed": False}, [Change("install", one) for one in names])
+        yield Call(arguments(PackageOptions, name=names, subscribed=False), [Change("install", one) for one in names])
 
 
 @PHASE.step("pbs_node_options", leaf=True)
@@ -192,8 +194,15 @@ def install(host: Host) -> Work:
         # the upgrade may bring Proxmox's shim, which does not start Debian's kernel
         signed = debian.signed_boot(host) if upgrade else []
         names += [*signed, "proxmox-default-kernel"] if signed else []
-        options = {"name": names, "upgrade": upgrade, "record": "backup_server", "background": host.run.background}
-        options |= {"networking": True} | ({"bootable": True} if signed else {})
+        options = arguments(
+            PackageOptions,
+            name=names,
+            upgrade=upgrade,
+            record="backup_server",
+            background=host.run.background,
+            networking=True,
+            bootable=bool(signed),
+        )
         yield Call(options, [Change("install", "Proxmox Backup Server", new={"packages": names})])
 
 

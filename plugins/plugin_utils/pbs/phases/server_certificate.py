@@ -8,8 +8,10 @@ from __future__ import annotations
 
 from typing import Any
 
+from ....module_utils.backups.options import FingerprintOptions
 from ....module_utils.pbs.resources.node import DOMAINS
 from ...certificates import acme
+from ...inventory.values import arguments
 from ...steps.context import Data, Host
 from ...steps.model import Call, Phase, Work
 
@@ -54,5 +56,5 @@ def clusters(host: Host) -> Work:
     speakers: dict[str, str] = {}
     for name in (one for one in run.nodes if one not in run.postponed):
         speakers.setdefault(run.host(name).values.get("pve_cluster_name") or name, name)
-    options = {"previous": result["previous_fingerprint"], "fingerprint": result["fingerprint"]}
+    options = arguments(FingerprintOptions, previous=result["previous_fingerprint"], fingerprint=result["fingerprint"])
     yield from (Call(options, on=name) for name in speakers.values())

@@ -11,7 +11,9 @@ from dataclasses import replace
 from typing import Any
 
 from ....module_utils.apt import base
+from ....module_utils.apt.options import BaseOptions
 from ....module_utils.core.findings import Finding
+from ....module_utils.definitions.option import options_of
 from ....module_utils.security import options as security
 from ...inventory.inventory import Host, Inventory
 
@@ -27,7 +29,7 @@ def _checked(host: Host, role: str, options: Iterable[str], check: Check) -> Ite
 
 def machines(inventory: Inventory) -> Iterator[Finding]:
     for host in inventory.all():
-        yield from _checked(host, "pve_base", base.ARGUMENTS, base.check)
+        yield from _checked(host, "pve_base", options_of(BaseOptions), base.check)
         yield from _checked(host, "pve_security", security.ARGUMENTS, security.check)
 
 

@@ -11,11 +11,13 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Literal
 
+from ....module_utils.apt.options import PackageOptions
 from ....module_utils.core.effects import Change
 from ....module_utils.core.findings import listed
 from ....module_utils.shutdown.options import ClusterPowerOptions, NodePowerOptions, NodeState
 from ...apt import debian
 from ...install.phases import install
+from ...inventory.values import arguments
 from ...steps import members
 from ...steps.context import Data, Host
 from ...steps.model import Call, Note, Phase, Problem, Work
@@ -177,7 +179,7 @@ def obstacles(host: Host) -> Work:
 def libraries(host: Host) -> Work:
     """A node that was taken over gets them with its first change."""
     if _leads(host):
-        yield Call({"name": list(debian.PYTHON_PACKAGES)})
+        yield Call(arguments(PackageOptions, name=list(debian.PYTHON_PACKAGES)))
 
 
 @SHUTDOWN.step("node_power")

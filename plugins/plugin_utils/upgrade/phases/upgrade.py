@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, Literal
 
+from ....module_utils.apt.options import PackageOptions
+from ....module_utils.backups.options import BackupOptions
 from ....module_utils.core.effects import INTERRUPTS, Change
 from ....module_utils.core.findings import Finding, listed
 from ....module_utils.core.grouping import some
@@ -245,8 +247,12 @@ def kernel_forecast(host: Host) -> Work:
 def backups(host: Host) -> Work:
     due = any(found(node) and has_packages(node) for node in map(host.run.host, host.run.play))
     if due and "pve_upgrade_backup_max_age" in host.values:
-        options = host.values.pick(max_age="pve_upgrade_backup_max_age", storage="pve_upgrade_backup_storage")
-        yield Call({"running": True, "create": "storage" in options, **options})
+        max_age, storage = host.values["pve_upgrade_backup_max_age"], host.values.get("pve_upgrade_backup_storage")
+        yield Call(
+            host.values.fill(
+                "pve_upgrade", BackupOptions, running=True, max_age=max_age, storage=storage, create=storage is not None
+            )
+        )
 
 
 @PHASE.step("node_upgrade")
@@ -305,7 +311,7 @@ def confirm(host: Host) -> Work:
 def libraries(host: Host) -> Work:
     """A node that was taken over gets them with its first change."""
     if has_packages(host) or host.result(_FOUND)["reboot_required"]:
-        yield Call({"name": list(debian.PYTHON_PACKAGES)})
+        yield Call(arguments(PackageOptions, name=list(debian.PYTHON_PACKAGES)))
 
 
 @PHASE.step("node_maintenance", reads=True)

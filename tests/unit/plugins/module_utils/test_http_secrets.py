@@ -13,6 +13,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import se
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import client, file_backup_runner
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import VIRTUAL_ENVIRONMENT
 from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import repositories
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt.options import Repository
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.secrecy import masking
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
@@ -49,7 +50,10 @@ def test_a_malformed_api_token_is_refused(option):
 @pytest.mark.parametrize("path", ["missing", "key", "key?token=canary 1"])
 def test_the_login_of_a_mirror_is_not_shown(path):
     with FileServer({"key": b"another key"}) as server:
-        item = {"keyring_url": f"{server.url.replace('://', '://me:canary@')}/{path}", "checksum": f"sha256:{'0' * 64}"}
+        url = f"{server.url.replace('://', '://me:canary@')}/{path}"
+        item = Repository(
+            name="a", uri="b", suite="c", components=[], signed_by="/d", keyring_url=url, checksum=f"sha256:{'0' * 64}"
+        )
         assert server.url in refusal(repositories._download, item)
 
 

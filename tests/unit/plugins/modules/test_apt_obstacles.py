@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import apt_discs, grub_devices, packages
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt.options import PackageOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
@@ -22,7 +23,7 @@ STANZA = f"Types: deb\nURIs: {DVD}\nSuites: trixie\nComponents: main\n"
 GRUB_FILES = ("/var/lib/dpkg/info/grub-pc.postinst", "/boot/grub/i386-pc/core.img")
 NEW_GRUB = "Reading package lists...\nInst grub-pc [2.12-9] (2.12-9+pmx2 Proxmox:stable [amd64])\n"
 SIMULATE = "apt-get --simulate"
-INSTALLATION = {"name": ["chrony"], "upgrade": True, "record": "install"}
+INSTALLATION = PackageOptions(name=["chrony"], upgrade=True, record="install")
 
 
 def put(machine, path, text=""):

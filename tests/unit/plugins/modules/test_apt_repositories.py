@@ -7,11 +7,12 @@ from __future__ import annotations
 import hashlib
 import json
 import os
-from types import SimpleNamespace
 
 import pytest
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import apt_sources, repositories
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt.options import Repository, RepositoryOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import read_options
 from ansible_collections.baremetal.proxmox.plugins.modules import apt_repositories as module
 
 KEYRING = "/usr/share/keyrings/proxmox-archive-keyring.gpg"
@@ -43,7 +44,7 @@ def fixture_apt(tmp_path):
         for name, text in files.items():
             (tmp_path / name).write_text(text)
         sources = apt_sources.Sources(str(tmp_path))
-        apt_sources.converge(sources, str(tmp_path), list(config), list(disable))
+        apt_sources.converge(sources, str(tmp_path), [Repository(**item) for item in config], list(disable))
         return {os.path.relpath(path, tmp_path): sources.text(path) for path in sources.changed()}
 
     return run
@@ -235,7 +236,7 @@ def test_plan_says_where_a_keyring_comes_from(tmp_path, monkeypatch):
         "checksum": None,
     }
     params = {"config": [{"state": "present", **WANTED, **key}], "debian": [], "debian_release": None, "disable": []}
-    summary = repositories.converge(SimpleNamespace(params=params, check_mode=True)).changes[0].summary
+    summary = repositories.configure(read_options(RepositoryOptions, params), check=True).changes[0].summary
     assert summary.startswith("downloads the repository's signing key from https://")
     assert "example.org" in summary and "hunter2" not in summary
 

@@ -17,8 +17,10 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api import backu
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
 from ansible_collections.baremetal.proxmox.plugins.module_utils.backups import file_backup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.modules import storage_pbs_test
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.options import FileBackupOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Change, Present
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import read_options, spec_of
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.modules import pbs_test_cleanup
@@ -258,9 +260,11 @@ def test_file_job_of_a_guest_is_tested_until_it_passes(site):
     def converge(**more):
         job = {"name": "data", "paths": ["/srv"], "repository": f"{TOKEN}@127.0.0.1:{port}:store1", "namespace": "site"}
         job |= {"secret": site.definition["password"], "fingerprint": site.definition["fingerprint"], "test": True}
-        params = ArgumentSpecValidator(file_backup.ARGUMENTS).validate({"config": [job | more]}).validated_parameters
-        module = SimpleNamespace(params=params, check_mode=False)
-        return file_backup.converge(module, Machine(site.root, SimpleNamespace(run=run)))["tested"]
+        params = (
+            ArgumentSpecValidator(spec_of(FileBackupOptions)).validate({"config": [job | more]}).validated_parameters
+        )
+        machine = Machine(site.root, SimpleNamespace(run=run))
+        return file_backup.schedule_jobs(machine, read_options(FileBackupOptions, params), check_mode=False)["tested"]
 
     port = site.definition["port"]
     for _run in range(2):

@@ -10,6 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import ceph_record, packages
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt.options import PackageOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.upgrade import run as ceph_release
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
@@ -277,7 +278,7 @@ def test_a_step_out_of_order_is_refused(cluster, step):
 @pytest.mark.parametrize("name", ["radosgw", "ceph-mds"])
 def test_a_missing_package_does_not_pull_in_the_next_release(cluster, name):
     with pytest.raises(ProxmoxError, match="would change Ceph from reef to squid"):
-        packages.ensure(cluster.machine(), {"name": [name]}, check=False)
+        packages.ensure(cluster.machine(), PackageOptions(name=[name]), check=False)
 
 
 class Tentacle(Cluster):

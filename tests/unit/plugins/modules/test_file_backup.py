@@ -21,8 +21,10 @@ import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import file_backup_runner as runner
 from ansible_collections.baremetal.proxmox.plugins.module_utils.backups import file_backup
+from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.options import FileBackupOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError, ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes_in
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import read_options, spec_of
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
@@ -55,9 +57,13 @@ class Host:
     def converge(self, *jobs, check=False, **more):
         self.asked = []
         params = (
-            ArgumentSpecValidator(file_backup.ARGUMENTS).validate({"config": list(jobs), **more}).validated_parameters
+            ArgumentSpecValidator(spec_of(FileBackupOptions))
+            .validate({"config": list(jobs), **more})
+            .validated_parameters
         )
-        return file_backup.converge(SimpleNamespace(params=params, check_mode=check), Machine(self.root, self))
+        return file_backup.schedule_jobs(
+            Machine(self.root, self), read_options(FileBackupOptions, params), check_mode=check
+        )
 
     def program(self, path, text="exit 0"):
         file = self.root / path
@@ -156,7 +162,7 @@ def test_new_source_is_removed_if_the_installation_fails(host, monkeypatch, exis
     name = "etc/apt/sources.list.d/c.sources"
     if existed:
         host.program(name)
-    monkeypatch.setattr(file_backup.repositories, "converge", lambda _module: host.program(name))
+    monkeypatch.setattr(file_backup.repositories, "configure", lambda _options, check: host.program(name))
     monkeypatch.setattr(file_backup, "ensure", fail)
     source = {"name": "c", "uri": "http://example.org", "suite": "trixie", "components": ["main"], "signed_by": "/k"}
     with pytest.raises(ProxmoxError, match="no Release file"):

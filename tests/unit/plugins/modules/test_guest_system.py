@@ -142,7 +142,7 @@ def test_locale_is_generated_once(machine: Machine, monkeypatch: Any) -> None:
     monkeypatch.setattr(
         guest_system,
         "ensure",
-        lambda _machine, given, check: {"changed": False, "installed": given["name"], "diff": {}},
+        lambda _machine, given, check: {"changed": False, "installed": given.name, "diff": {}},
     )
     assert run(machine, monkeypatch, Call("locale-gen"), locale="de_AT.UTF-8")["installed"] == ["locales"]
     assert machine.read("/etc/locale.gen") == "fr_FR ISO-8859-1\nde_AT.UTF-8 UTF-8\n"

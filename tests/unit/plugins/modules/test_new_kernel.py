@@ -8,7 +8,7 @@ import os
 import struct
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import packages
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt.modules import packages as operation
 from ansible_collections.baremetal.proxmox.plugins.module_utils.hardware.firmware import EFI_VARIABLES, GLOBAL
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call
@@ -33,8 +33,8 @@ DEBIAN, PROXMOX = "MZ grub.proxmox,2 shim.debian,1,Debian,shim", "MZ grub.proxmo
 class Server:
     def __init__(self, machine, monkeypatch):
         self.machine, self.monkeypatch, self.links = machine, monkeypatch, []
-        monkeypatch.setattr(packages, "Machine", lambda: machine)
-        monkeypatch.setattr(packages, "require_root", lambda: None)
+        monkeypatch.setattr(operation, "Machine", lambda: machine)
+        monkeypatch.setattr(operation, "require_root", lambda: None)
         monkeypatch.setattr(Machine, "links", lambda _self: self.links)
 
     def nic(self, name="eno1", mac=MAC, files=None, **link):

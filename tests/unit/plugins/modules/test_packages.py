@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import packages
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt.modules import packages as operation
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.modules import packages as module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call, FakeCli
@@ -32,8 +32,8 @@ LOCKED = "dpkg: error: dpkg frontend lock was locked by another process with pid
 @pytest.fixture
 def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
     found = Machine(tmp_path, FakeCli())
-    monkeypatch.setattr(packages, "Machine", lambda: found)
-    monkeypatch.setattr(packages, "require_root", lambda: None)
+    monkeypatch.setattr(operation, "Machine", lambda: found)
+    monkeypatch.setattr(operation, "require_root", lambda: None)
     return found
 
 
@@ -162,7 +162,7 @@ def test_errors_say_what_apt_says(machine: Machine, monkeypatch: Any, calls: lis
     [*(("name", one) for one in ("proxmox-ve-", "jq/trixie-", "--purge", ".", "")), ("reload", "-f"), ("answers", "")],
 )
 def test_malformed_names_run_no_command(machine: Machine, monkeypatch: Any, option: str, value: str) -> None:
-    assert run(machine, monkeypatch, **{option: [value]})["msg"].startswith(f"{option}: expected")
+    assert run(machine, monkeypatch, **{option: [value]})["msg"].startswith(f"{option}[0]: expected")
 
 
 def test_names_may_have_an_architecture_a_version_or_a_suite(machine: Machine, monkeypatch: Any) -> None:
