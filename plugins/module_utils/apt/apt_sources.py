@@ -10,7 +10,7 @@ import os
 import re
 
 from . import debian_archive
-from .options import Repository
+from .repository_options import Repository
 
 ONE_LINE = re.compile(r"^\s*deb\s+(?:\[[^]]*\]\s+)?(?P<uri>\S+)\s+(?P<suite>\S+)(?P<components>(?:\s+[^\s#]+)*)")
 

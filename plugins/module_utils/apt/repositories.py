@@ -21,7 +21,7 @@ from ..core.secrecy.http_secrets import MALFORMED_URL, shown_url
 from ..machine.files import write
 from ..machine.machine import Machine
 from . import apt_proxy, apt_sources
-from .options import Repository, RepositoryOptions
+from .repository_options import Repository, RepositoryOptions
 
 ETC_APT = "/etc/apt"
 MODE = 0o644

@@ -19,8 +19,9 @@ from ..api import file_backup_runner as runner
 from ..api.file_backup_jobs import check, key_text
 from ..api.storage_secrets import digest
 from ..apt import repositories
-from ..apt.options import PackageOptions, Repository, RepositoryOptions
+from ..apt.options import PackageOptions
 from ..apt.packages import ensure
+from ..apt.repository_options import Repository, RepositoryOptions
 from ..core import variables, wording
 from ..core.effects import Declared, Values
 from ..core.errors import ProxmoxError

@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Literal
 
-from ..apt.options import Repository
+from ..apt.repository_options import Repository
 from ..core import units
 from ..core.findings import Invalid
 from ..core.parsers import matching

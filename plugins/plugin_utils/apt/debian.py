@@ -12,7 +12,8 @@ from typing import Any, Literal
 
 from ...module_utils.apt import networking_repair, secure_boot
 from ...module_utils.apt.enterprise import LAPSED, MIRROR
-from ...module_utils.apt.options import PackageOptions, Repository, RepositoryOptions
+from ...module_utils.apt.options import PackageOptions
+from ...module_utils.apt.repository_options import Repository, RepositoryOptions
 from ...module_utils.core.effects import Change
 from ...module_utils.host import kernel_pin
 from ...module_utils.machine.answer import NodeInfo

@@ -10,8 +10,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
 from ...definitions.option import read_options
-from ..options import RepositoryOptions
 from ..repositories import configure
+from ..repository_options import RepositoryOptions
 
 
 class AptRepositories(Operation):

@@ -13,7 +13,7 @@ from itertools import chain
 from typing import Any
 
 from ....module_utils.api.file_backup_jobs import key_text
-from ....module_utils.apt.options import Repository
+from ....module_utils.apt.repository_options import Repository
 from ....module_utils.backups.options import FileBackupOptions
 from ....module_utils.pbs.options import CleanupOptions, Namespace
 from ...apt import debian

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ....module_utils.apt.options import Repository, RepositoryOptions
+from ....module_utils.apt.repository_options import Repository, RepositoryOptions
 from ....module_utils.machine.answer import NodeInfo
 from ...apt import debian
 from ...common.awx import in_stable_order

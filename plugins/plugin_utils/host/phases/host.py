@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ....module_utils.apt.options import PackageOptions, RepositoryOptions
+from ....module_utils.apt.options import PackageOptions
+from ....module_utils.apt.repository_options import RepositoryOptions
 from ....module_utils.core.effects import Change
 from ....module_utils.host.options import HostOptions, SettingsOptions
 from ....module_utils.host.settings import find_packages

@@ -13,7 +13,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import se
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import client, file_backup_runner
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import VIRTUAL_ENVIRONMENT
 from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import repositories
-from ansible_collections.baremetal.proxmox.plugins.module_utils.apt.options import Repository
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt.repository_options import Repository
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.secrecy import masking
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine

@@ -11,7 +11,10 @@ import os
 import pytest
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.baremetal.proxmox.plugins.module_utils.apt import apt_sources, repositories
-from ansible_collections.baremetal.proxmox.plugins.module_utils.apt.options import Repository, RepositoryOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.apt.repository_options import (
+    Repository,
+    RepositoryOptions,
+)
 from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import read_options
 from ansible_collections.baremetal.proxmox.plugins.modules import apt_repositories as module
 
