@@ -59,7 +59,9 @@ def _delete_named_items(story):
 
 
 def list_doubtful_guests(text):
-    return sorted(set(re.findall(r"(\d+) \S+ stays down(?:(?!stays down).)*list it in pve_recover_guests", text)))
+    down = re.findall(r"(\d+) \S+ stays down(?:(?!stays down).)*list it in pve_recover_guests", text)
+    paused = re.findall(r"the new replica of \w+ (\d+) (?:(?!the new replica).)*list it in pve_recover_guests", text)
+    return sorted({*down, *paused})
 
 
 def _mend_cluster(story, text):

@@ -129,10 +129,10 @@ def _let_starts_fail(wiring):
     start = configs.start
 
     @functools.wraps(start)
-    def start_if_possible(of, node, vmid):
+    def start_if_possible(of, node, vmid, **options):
         if not wiring.world.can_start_guests:
             raise Lost("could not activate its volumes")
-        start(of, node, vmid)
+        start(of, node, vmid, **options)
 
     configs.start = start_if_possible
 

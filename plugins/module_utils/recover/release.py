@@ -12,7 +12,7 @@ from functools import cache, partial
 from ..backups.catalog import reason
 from ..backups.replication import runs
 from ..control import ha
-from ..core import wording
+from ..core import variables, wording
 from ..core.errors import ApiError, ProxmoxError, Timeout
 from ..core.findings import listed
 from ..core.wait import Deadline, despite_lost_answers
@@ -89,18 +89,19 @@ class Release:
                 affected.jobs.remove(job_id)
 
     def _has_room(self, guest: Guest, node: str, *, is_set_aside: bool) -> bool:
-        """The old volumes keep their space, and the job sends everything again."""
+        """The old volumes keep their space, and the job sends everything again. A full thin pool stops all its guests."""
         picture = Picture.of_config(guest, self._view.read_settings(guest))
         replicas = [] if is_set_aside else self._view.find_replica_volumes(node, guest.vmid)
         disks = [disk for disk in picture.list_own_disks() if disk.replicate and disk.volume not in replicas]
         for obstacle in check_space(self._view, guest, picture.copy_to(node, disks)):
             problem = f"the new replica of {guest.title}: {obstacle.text}"
-            if obstacle.is_certain:
-                hint = "Its replication stays paused. Free some space, such as that of the old volumes, and run again"
-                self._ledger.leave_unfinished(guest.vmid, problem, hint)
+            hint = "Free some space, such as that of the old volumes"
+            if not self._outage.request.names(guest):
+                hint += f". To resume it all the same, list it in {variables.mention('guests')}"
+                self._ledger.note_obstacle(guest.vmid, f"{problem}, so its job stays paused", hint)
                 self._full_nodes.add(node)
                 return False
-            self._ledger.warn(problem, "Free some space, such as that of the old volumes")
+            self._ledger.warn(problem, hint)
         return True
 
     def _note_failover(self, guest: Guest, affected: Affected) -> None:

@@ -53,8 +53,11 @@ def advice_spares_what_a_recovery_keeps(story, run):
 
 
 def _has_borrowed(story, run, vmid, slot, write):
-    stamps = (past.before.get_stamp(run.restored[vmid], slot) for past in (*story.runs, run))
-    return write.vmid != run.restored[vmid] and any(stamp.startswith(f"{write.vmid}/{write.slot}/") for stamp in stamps)
+    source = run.restored.get(vmid, vmid)
+    if write.vmid == source or not (vmid in run.restored or run.lost_nodes):
+        return False
+    stamps = (past.before.get_stamp(source, slot) for past in (*story.runs, run))
+    return any(stamp.startswith(f"{write.vmid}/{write.slot}/") for stamp in stamps)
 
 
 @invariant
@@ -65,7 +68,7 @@ def slots_hold_their_own_data(story, run):
             continue
         write, clones = story.world.data.writes[volume.stamp], {*story.clones, *run.restored.items()}
         # a backup includes a borrowed volume, and its restore makes a copy of it
-        if vmid in run.restored and _has_borrowed(story, run, vmid, slot, write):
+        if _has_borrowed(story, run, vmid, slot, write):
             continue
         # a volume that the guest borrows is judged with its owner
         if volume.vmid == vmid and (write.slot != slot or (write.vmid != vmid and (vmid, write.vmid) not in clones)):

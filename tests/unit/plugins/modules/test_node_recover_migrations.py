@@ -353,3 +353,10 @@ def test_newer_replica_on_a_second_lost_node_is_set_aside(site):
     assert site.job("101-1")["disable"] == 1
     site.set_offline("pve3")
     assert list(site.recover(nodes=["pve2", "pve3"])["kept"]) == ["pve2"] and "disable" not in site.job("101-1")
+
+
+def test_stand_in_keeps_pending_changes_through_a_live_migration(site):
+    site.add_vm(101, "web", "nas")
+    site.call("PUT", "/nodes/pve3/qemu/101/config", bios="ovmf")
+    site.task("POST", "/nodes/pve3/qemu/101/migrate", target="pve1", online=1)
+    assert {"key": "bios", "pending": "ovmf"} in site.call("GET", "/nodes/pve1/qemu/101/pending")

@@ -134,17 +134,20 @@ def test_the_holds_stay_while_the_volumes_cannot_be_set_aside(site):
     assert (site.job("101-0")["disable"], resource(site, 101)["failback"]) == (1, 0)
 
 
-def test_the_holds_stay_while_the_new_replica_does_not_fit(site):
+@pytest.mark.parametrize("way_out", ["space", "listed"])
+def test_the_holds_stay_while_the_new_replica_does_not_fit(site, way_out):
     with_failed_over_guest(site)
     site.recover()
     site.set_offline()
     site.write(space.FILE, json.dumps({"tank": 1}))
     result = site.recover()
-    assert result["failed"] and "the new replica of VM 101 web: it needs" in result["msg"]
+    assert "the new replica of VM 101 web: it needs" in result["warnings"][0]
+    assert "its job stays paused" in " ".join(result["waiting"])
     assert result["kept"]["pve3"]
     assert (site.job("101-0")["disable"], resource(site, 101)["failback"]) == (1, 0)
-    site.write(space.FILE, "{}")
-    assert site.recover().get("msg") is None
+    if way_out == "space":
+        site.write(space.FILE, "{}")
+    assert site.recover(guests=["101"] if way_out == "listed" else []).get("msg") is None
     assert not site.job("101-0").get("disable")
 
 

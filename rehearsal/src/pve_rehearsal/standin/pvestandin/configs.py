@@ -267,13 +267,14 @@ def keep_unused(current: Config, old: str) -> None:
         current[f"unused{number}"] = volid
 
 
-def start(of: str, node: str, vmid: str) -> None:
-    """Pending changes are applied when a guest starts."""
+def start(of: str, node: str, vmid: str, *, is_arriving: bool = False) -> None:
+    """Pending changes are applied when a guest starts, unless it arrives with a live migration (vm_start_nolock)."""
     sort, guest = SORTS[of], guests.read(node, vmid, of)
     if truth(guest.current.get("template")):
         raise Failure(f"you can't start a {'CT' if of == 'lxc' else 'vm'} if it's a template")
     require_unlocked(sort, guest.current)
-    _apply(sort, guest, set(split_list(guest.pending.pop("delete", ""))), lambda _key: True)
+    if not is_arriving:
+        _apply(sort, guest, set(split_list(guest.pending.pop("delete", ""))), lambda _key: True)
     guests.write(node, vmid, guest, of)
     guest_volumes.activate(of, guest.current)
     bridges.require(guest.current)

@@ -134,7 +134,8 @@ def _register(sort: Sort) -> None:
         if service:
             title = f"{sort.title} {vmid}"
             return tasks.start(ctx, "hastart", vmid, ask_to_start, node=ctx.node, service=service, title=title)
-        return tasks.start(ctx, f"{task}start", vmid, configs.start, of=kind, node=ctx.node, vmid=vmid)
+        arguments = {"of": kind, "node": ctx.node, "vmid": vmid, "is_arriving": bool(params.get("stateuri"))}
+        return tasks.start(ctx, f"{task}start", vmid, configs.start, **arguments)
 
     def stopped(ctx: Context, vmid: str, name: str, timeout: int, skiplock: bool) -> str:
         service = managed(sort, vmid)
