@@ -70,7 +70,7 @@ class Canary:
         """A VM whose disk fails, or whose migration has not resumed it, has a process, too."""
 
         def runs() -> tuple[bool, str]:
-            state = ClusterView(self.api).read_status(guest).detail
+            state = ClusterView(self.api).guests.read_status(guest).detail
             return state == "running", state
 
         Deadline(60).until("it to run", runs, interval=0.5)
@@ -100,7 +100,7 @@ class Canary:
     def _spare(self, node: str, first: int) -> int:
         """Nothing may belong to the VMID: Proxmox would remove it with the canary."""
         used = Restorer(self.api, self.machine).claimed_vmids()
-        stores = [name for name, one in ClusterView(self.api).read_storages_on(node, "images").items() if one.is_active]
+        stores = [name for name, one in ClusterView(self.api).storages.read_on(node, "images").items() if one.is_active]
         for vmid in islice(NewVmids.read(ClusterView(self.api, self.machine)).spares(first), _SPARES):
             if vmid in used or self.machine.lstat(f"/etc/pve/firewall/{vmid}.fw"):
                 continue
@@ -109,7 +109,7 @@ class Canary:
         raise ProxmoxError(f"{variables.name('spare_vmid')}: none of the {_SPARES} VMIDs from {first} on is free.")
 
     def _content(self, node: str, storage: str, kind: str, vmid: int) -> list[StoredVolume]:
-        volumes = ClusterView(self.api).list_volumes(node, storage, kind, vmid)
+        volumes = ClusterView(self.api).storages.list_volumes(node, storage, kind, vmid)
         return [volume for volume in volumes if volume.vmid == str(vmid)]
 
     def restart(self) -> None:
@@ -187,18 +187,20 @@ class Canary:
         if (record := own_guests.CANARY.find(self.machine)) is None:
             return
         view = ClusterView(self.api)
-        online = view.online_nodes
+        online = view.nodes.online
         self._await_tasks(record.vmid, online)
         self._release(record)
         if self.exists:
             self._await_tasks(record.vmid, online)
             _require_online(self.node, online, f"The canary {record.vmid}")
-            if ClusterView(self.api).read_config(self.guest).lock:
+            if ClusterView(self.api).guests.read_config(self.guest).lock:
                 self.api.put(f"{self.path}/config", delete="lock", skiplock=True)
             self.stop()
             self.api.delete(self.path)
         try:
-            for node, storage in (one for one in record.backups if one[0] in view.nodes and one[1] in view.storages):
+            for node, storage in (
+                one for one in record.backups if one[0] in view.nodes.by_name and one[1] in view.storages.by_name
+            ):
                 _require_online(node, online, "The backup of the canary")
                 self._remove_backups(node, storage, record)
         except ProxmoxError as error:
@@ -214,12 +216,12 @@ class Canary:
     def _await_tasks(self, vmid: int, nodes: list[str]) -> None:
         """Those of a killed run, or of HA. Consoles stay open."""
         for node in nodes:
-            await_tasks(self.api, ClusterView(self.api).list_working_tasks(node, vmid=vmid))
+            await_tasks(self.api, ClusterView(self.api).tasks.list_working(node, vmid=vmid))
 
     def _release(self, record: Record) -> None:
         """Until the manager has dropped it, HA would start it again."""
         sid = f"vm:{record.vmid}"
-        resource = ClusterView(self.api).ha_resources.get(sid)
+        resource = ClusterView(self.api).ha.resources.get(sid)
         if resource and (get_text(resource, "comment").strip() == record.mark or self.exists):
             self.api.delete(f"/cluster/ha/resources/{sid}")
         if self.exists:

@@ -52,7 +52,11 @@ def node_of(machine: Machine, record: Record) -> str | None:
 def others(api: Api, machine: Machine) -> list[Guest]:
     """The guests of the users, without templates."""
     own = _vmids(machine)
-    return [guest for guest in ClusterView(api).guests.values() if int(guest.vmid) not in own and not guest.is_template]
+    return [
+        guest
+        for guest in ClusterView(api).guests.by_vmid.values()
+        if int(guest.vmid) not in own and not guest.is_template
+    ]
 
 
 def _vmids(machine: Machine) -> set[int]:

@@ -122,7 +122,7 @@ def of_cluster(api: Api, machine: Machine) -> Data:
     view, guests = ClusterView(api, machine), own_guests.others(api, machine)
     return {
         "name": local.name,
-        "nodes": {name: node.is_online for name, node in view.nodes.items()},
+        "nodes": {name: node.is_online for name, node in view.nodes.by_name.items()},
         "drained": {node: view.describe_maintenance(node) for node in view.maintenance},
         "votes": {name: one.votes for name, one in entries.items()},
         "quorum": votes,
@@ -131,12 +131,12 @@ def of_cluster(api: Api, machine: Machine) -> Data:
         "guests": [
             {"node": guest.node, "title": guest.title, "running": guest.status != "stopped"}
             for guest in guests
-            if view.is_online(guest.node)
+            if view.nodes.is_online(guest.node)
         ],
         "attached": list(_attached(view, guests)),
         "zones": list(api.get("/cluster/sdn/zones")) if _has_sdn(machine) else [],
         "vnets": list(api.get("/cluster/sdn/vnets")) if _has_sdn(machine) else [],
-        "storages": [_storage(one) for one in view.storages.values() if not one.is_disabled],
+        "storages": [_storage(one) for one in view.storages.by_name.values() if not one.is_disabled],
     }
 
 
@@ -157,5 +157,5 @@ def _storage(storage: Storage) -> Data:
 def _attached(view: ClusterView, guests: list[Guest]) -> Iterator[Data]:
     """The network devices of the guests, from the files, which also tell for a node that is off."""
     for guest in guests:
-        for nic in view.read_settings(guest).nics.values():
+        for nic in view.guests.read_settings(guest).nics.values():
             yield {"node": guest.node, **{key: nic.keys.get(key) for key in ("bridge", "tag", "trunks")}}

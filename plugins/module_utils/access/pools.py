@@ -167,7 +167,7 @@ class Pool(Emptied):
             before = change.present.values.get("network", ()) if change.present else ()
             if set(change.to_set.get("network") or ()) - set(before):
                 yield from on_all_nodes(api, change, "network", "a VNet in a pool", _VNETS)
-        guests = ClusterView(api).guests if any(change.to_set.get("vms") for change in changes) else {}
+        guests = ClusterView(api).guests.by_vmid if any(change.to_set.get("vms") for change in changes) else {}
         pools = {int(vmid): guest.pool or None for vmid, guest in guests.items()}
         yield from self._moves(changes, pools)
         self._departures = list_departures(api, changes, pools)

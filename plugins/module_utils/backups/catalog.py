@@ -75,22 +75,22 @@ class Catalog:
     def stores(self) -> list[str]:
         """The storages for backups."""
         return sorted(
-            name for name, one in self.view.storages.items() if "backup" in one.content and not one.is_disabled
+            name for name, one in self.view.storages.by_name.items() if "backup" in one.content and not one.is_disabled
         )
 
     def nodes(self, storage: str) -> list[str]:
-        return list(filter(self.view.storages[storage].is_defined_for, self.view.online_nodes))
+        return list(filter(self.view.storages.by_name[storage].is_defined_for, self.view.nodes.online))
 
     @cached_property
     def _listing(self) -> tuple[dict[int, list[Backup]], list[str]]:
         found: dict[int, list[Backup]] = {}
         problems = [missing("storage for backups", one, self.stores) for one in self._only if one not in self.stores]
         for storage in (one for one in self.stores if one in self._only or not self._only):
-            nodes, shared = self.nodes(storage), self.view.storages[storage].is_shared
+            nodes, shared = self.nodes(storage), self.view.storages.by_name[storage].is_shared
             near = sorted(nodes, key=lambda node: node != self.api.client.node)[:1]
             for node in near if shared else nodes:
                 try:
-                    rows = [one.details for one in self.view.list_volumes(node, storage, "backup", self._vmid)]
+                    rows = [one.details for one in self.view.storages.list_volumes(node, storage, "backup", self._vmid)]
                 except (ApiError, ConnectionLost) as error:
                     problems.append(f"the backups on {storage} cannot be listed from {node}: {reason(error)}")
                     continue
@@ -110,9 +110,9 @@ class Catalog:
             (node, storage)
             for storage in self.stores
             if (storage in self._only or not self._only)
-            and not (self.view.storages[storage].is_shared and self.nodes(storage))
-            for node in self.view.nodes
-            if self.view.is_offline(node) and self.view.storages[storage].is_defined_for(node)
+            and not (self.view.storages.by_name[storage].is_shared and self.nodes(storage))
+            for node in self.view.nodes.by_name
+            if self.view.nodes.is_offline(node) and self.view.storages.by_name[storage].is_defined_for(node)
         ]
 
     @property
@@ -136,7 +136,7 @@ class Catalog:
     def saved(self, backup: Backup) -> Saved:
         """Reading it proves the key. Raises Invalid."""
         if backup not in self._saved:
-            present = str(self.view.storages[backup.storage].settings.get("encryption-key") or "")
+            present = str(self.view.storages.by_name[backup.storage].settings.get("encryption-key") or "")
             if problem := key_problem(backup.key, present, f"the storage {backup.storage}"):
                 raise Invalid(f"the {backup} cannot be read: {problem}", "Give the storage the key of its backups")
             try:

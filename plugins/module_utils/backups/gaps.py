@@ -23,7 +23,7 @@ DECIDE = "Set backup: true, or backup: false to leave it out on purpose, and res
 
 def in_force(view: ClusterView, guest: Guest) -> Saved:
     """Return the configuration that a backup would go by: the one without pending changes."""
-    return Saved.of(guest.kind.type, view.read_config(guest, current=True).settings)
+    return Saved.of(guest.kind.type, view.guests.read_config(guest, current=True).settings)
 
 
 def _with_data(guest: Saved) -> list[Volume]:

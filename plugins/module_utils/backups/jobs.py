@@ -254,7 +254,7 @@ class BackupJob(Resource):
         view = ClusterView(api)
         for change in named.values():
             storage = change.to_set["storage"]
-            if storage in view.storages and "backup" not in view.storages[storage].content:
+            if storage in view.storages.by_name and "backup" not in view.storages.by_name[storage].content:
                 problem = f"'{storage}' does not allow the content type backup"
                 yield change.finding(
                     "storage", problem, pending=True, awaits=(f"storage {storage}: content", *awaited.STORAGES)
@@ -340,16 +340,20 @@ class ReplicationJob(Resource):
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         view = ClusterView(api)
-        return [{**job.settings, "target": view.predict_target(job)} for job in view.jobs if not job.leaving]
+        return [
+            {**job.settings, "target": view.replication.predict_target(job)}
+            for job in view.replication.jobs
+            if not job.leaving
+        ]
 
     def postponed(self, api: Any, items: Sequence[Wanted]) -> Mapping[str, str]:
         """A job that the recovery has not paused, because it is new or was disabled, would overwrite the same volumes."""
         view, held = ClusterView(api), recovery_holds.settings(self, api, items)
         for item in items:
-            keeping = view.list_keeping_nodes(guest_of(item.key))
+            keeping = view.replication.list_keeping_nodes(guest_of(item.key))
             if item.key in held or not keeping:
                 continue
-            targets = {job.id: view.predict_target(job) for job in view.jobs}
+            targets = {job.id: view.replication.predict_target(job) for job in view.replication.jobs}
             target = targets.get(item.key) or choose_new_target(api, item.key, str(item.values.get("target")))
             if target in keeping:
                 held[item.key] = recovery_holds.describe_hold(target)
@@ -358,7 +362,7 @@ class ReplicationJob(Resource):
     def ignored(self, api: Any, items: Sequence[Wanted]) -> Iterable[Finding]:
         """A guest that has moved to its target, and on to a third node, must not stop the run. An edited target does."""
         view, known = ClusterView(api), Targets(api)
-        targets = {job.id: view.predict_target(job) for job in view.jobs if not job.leaving}
+        targets = {job.id: view.replication.predict_target(job) for job in view.replication.jobs if not job.leaving}
         for item in items:
             guest, target = guest_of(item.key), item.values.get("target")
             holders = [node for job, node in targets.items() if guest_of(job) == guest]
@@ -367,15 +371,15 @@ class ReplicationJob(Resource):
             if item.key not in targets or target in holders or target == _find_home(view, guest):
                 known.note(item.key, target)
                 continue
-            if target not in view.nodes:
-                yield item.finding("target", missing("node", target, view.nodes))
+            if target not in view.nodes.by_name:
+                yield item.finding("target", missing("node", target, view.nodes.by_name))
                 continue
             current = targets[item.key]
             problem = (
                 f"{target} has no replica of guest {guest}: the job leads to {current}, and cannot change its target"
             )
             hint = f"Add a job for {target} with a new ID and set state: absent on this one, or set target: {current}"
-            has_moved = known.has(item.key, target) or guest in view.losses.guests
+            has_moved = known.has(item.key, target) or guest in view.replication.losses.guests
             yield item.finding("target", problem, hint, warning=has_moved or bool(api.memory and api.memory.repairs))
         if api.only_compares:
             api.unsaved.append(known)
@@ -408,9 +412,9 @@ class ReplicationJob(Resource):
         if not made:
             return
         view = ClusterView(api)
-        leaving = {job.id for job in view.jobs if job.leaving}
-        targets = {(str(job.vmid), job.target): job.id for job in view.jobs}
-        guests, nodes = view.guests, view.nodes
+        leaving = {job.id for job in view.replication.jobs if job.leaving}
+        targets = {(str(job.vmid), job.target): job.id for job in view.replication.jobs}
+        guests, nodes = view.guests.by_vmid, view.nodes.by_name
         chosen = {change.key: choose_new_target(api, change.key, str(change.to_set["target"])) for change in made}
         yield from _check_guests(api, [change for change in made if change.key not in leaving], chosen)
         for change in made:
@@ -425,7 +429,7 @@ class ReplicationJob(Resource):
             elif _find_home(view, guest) == target:
                 # its picture has refused that
                 continue
-            elif (guest, target) not in targets and (found := view.find_replica_volumes(target, guest)):
+            elif (guest, target) not in targets and (found := view.replication.find_replica_volumes(target, guest)):
                 problem = f"{target} already has {', '.join(found)}. The job may fail on that data, or delete it"
                 hint = volumes.advise_freeing(
                     view, target, found, "If an earlier guest has left it, and nobody needs it,"
@@ -468,7 +472,7 @@ class ReplicationJob(Resource):
 
 
 def _find_home(view: ClusterView, vmid: str) -> str:
-    return view.guests[vmid].node if vmid in view.guests else ""
+    return view.guests.by_vmid[vmid].node if vmid in view.guests.by_vmid else ""
 
 
 def _check_guests(api: Api, changes: Sequence[Any], targets: Mapping[str, str]) -> Iterator[Finding]:

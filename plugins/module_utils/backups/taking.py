@@ -52,10 +52,12 @@ class Work:
         return {name: one for name, one in wanted.items() if now.get(name) != (one.strip() if name == "notes" else one)}
 
     def summary(self) -> dict[str, Any]:
-        stops = not self.before and self.options.mode != "snapshot" and self.view.read_status(self.guest).is_running
+        stops = (
+            not self.before and self.options.mode != "snapshot" and self.view.guests.read_status(self.guest).is_running
+        )
         action = "update the backup of" if self.before else "back up"
         # the list of guests is some seconds behind, and makes up names
-        values = {"action": action, "vmid": int(self.guest.vmid), "name": self.view.read_config(self.guest).name}
+        values = {"action": action, "vmid": int(self.guest.vmid), "name": self.view.guests.read_config(self.guest).name}
         return wording.guest(values, action, [INTERRUPTS] if stops else [])
 
     def carry_out(self, api: Api) -> None:
@@ -70,7 +72,7 @@ class Work:
     def _take(self, api: Api, protected: bool | None) -> Backup:
         storage, vmid = self.options.storage or "", int(self.guest.vmid)
         catalog = Catalog(ClusterView(api), [storage], [vmid])
-        known, on_server = set(catalog.everything), catalog.view.storages[storage].type == "pbs"
+        known, on_server = set(catalog.everything), catalog.view.storages.by_name[storage].type == "pbs"
         api.post(
             f"/nodes/{self.guest.node}/vzdump",
             vmid=vmid,
@@ -148,11 +150,11 @@ def take_backups(module: Any, api: Api, options: BackupOptions) -> dict[str, Any
 def _items(view: ClusterView, options: BackupOptions) -> list[dict[str, Any]]:
     items = [as_arguments(guest) for guest in options.guests]
     listed = {str(one["vmid"]) for one in items}
-    for guest in view.guests.values() if options.running else ():
-        if guest.vmid in listed or guest.is_template or view.is_offline(guest.node):
+    for guest in view.guests.by_vmid.values() if options.running else ():
+        if guest.vmid in listed or guest.is_template or view.nodes.is_offline(guest.node):
             continue
-        if view.read_status(guest).is_running:
-            is_copy = view.read_config(guest).settings.get("description", "").startswith(COPY_NOTE)
+        if view.guests.read_status(guest).is_running:
+            is_copy = view.guests.read_config(guest).settings.get("description", "").startswith(COPY_NOTE)
             items += [] if is_copy else [{"vmid": int(guest.vmid)}]
     return items
 

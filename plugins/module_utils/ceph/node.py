@@ -105,7 +105,7 @@ class CephNode:
     def settle(self, kinds: Iterable[str], ident: str) -> None:
         """Waits for tasks on this daemon that an interrupted run has left running."""
         for kind in kinds:
-            tasks = ClusterView(Api(self.api)).list_working_tasks(self.name, typefilter=kind)
+            tasks = ClusterView(Api(self.api)).tasks.list_working(self.name, typefilter=kind)
             await_tasks(Api(self.api), [task for task in tasks if task.subject == ident], max(1.0, self.deadline.left))
 
     def task(self, method: str, path: str, **params: Any) -> None:

@@ -29,7 +29,8 @@ from ..definitions.changes import read_present
 from ..definitions.kinds import BOOL, INT, SET, Kind
 from ..definitions.resource import Field, Item, Resource, Variant
 from ..resources.cluster import Node
-from ..view.nodes import NodeView
+from ..view.answers import Answers
+from ..view.nodes import Nodes
 
 ACCOUNTS = "/cluster/acme/account"
 LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory"
@@ -70,7 +71,7 @@ class _OfNodes(Resource):
 
     def in_use(self, api: Any) -> Iterable[tuple[str, Configured]]:
         """What the nodes that answer have."""
-        for node in NodeView(api).online_nodes:
+        for node in Nodes(Answers(api)).online:
             yield node, configured(api.get(f"/nodes/{node}/config"))
 
 

@@ -24,7 +24,7 @@ def await_manager(api: Api, deadline: Deadline, what: str, list_open: Callable[[
     """Wait until C(list_open) finds nothing more to wait for."""
 
     def is_done() -> tuple[bool, str]:
-        left = list_open(ClusterView(api).ha_status)
+        left = list_open(ClusterView(api).ha.status)
         return not left, listed(sorted(left))
 
     deadline.until(f"the HA manager to {what}", is_done, interval=1)
@@ -78,9 +78,9 @@ def take(api: Api, sid: str) -> None:
 
     def is_forgotten() -> tuple[bool, str]:
         view = ClusterView(api)
-        state = view.ha_status.services.get(sid, HaService()).state
+        state = view.ha.status.services.get(sid, HaService()).state
         wanted = "disabled" if state == "error" else "ignored"
-        if view.get_requested_state(sid) not in ("", wanted) and not change(
+        if view.ha.get_requested_state(sid) not in ("", wanted) and not change(
             api, f"{HA_RESOURCES}/{sid}", {"state": wanted}
         ):
             return False, "error"
@@ -109,9 +109,9 @@ def set_pin(api: Api, pin: Rule, nodes: Collection[str]) -> None:
 def give_back(api: Api, sid: str, state: str) -> None:
     """A guest that a failed run has not taken yet may have reached the state error since."""
     view = ClusterView(api)
-    guest, pin = view.guests.get(sid.partition(":")[2]), view.find_pin(sid)
+    guest, pin = view.guests.by_vmid.get(sid.partition(":")[2]), view.ha.find_pin(sid)
     if guest and pin and guest.node not in pin.nodes:
         set_pin(api, pin, [guest.node])
-    if sid in view.ha_resources and not change(api, f"{HA_RESOURCES}/{sid}", {"state": state}):
+    if sid in view.ha.resources and not change(api, f"{HA_RESOURCES}/{sid}", {"state": state}):
         take(api, sid)
         api.put(f"{HA_RESOURCES}/{sid}", state=state)

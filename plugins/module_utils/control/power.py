@@ -62,8 +62,8 @@ def start_stopped(api: Api, guest: Guest) -> Guest:
 
 def find_rebalancing(view: ClusterView, guest: Guest) -> Finding | None:
     """Return why a start could cost the volumes that a recovery keeps."""
-    for node in filter(view.is_online, view.list_held_nodes(guest.vmid)):
-        if view.rebalances_on_start and view.read_status(guest).is_managed:
+    for node in filter(view.nodes.is_online, view.replication.list_held_nodes(guest.vmid)):
+        if view.ha.rebalances_on_start and view.guests.read_status(guest).is_managed:
             return Finding("", f"HA could migrate it to {node}, whose volumes may be newer", advise_finishing(node))
     return None
 

@@ -30,9 +30,9 @@ def follow(api: Api, guest: Guest) -> tuple[Guest, GuestStatus]:
     """Return where a guest is now, and its status."""
     view = ClusterView(api)
     try:
-        return guest, view.read_status(guest)
+        return guest, view.guests.read_status(guest)
     except ApiError:
-        listed = view.guests.get(guest.vmid, guest)
+        listed = view.guests.by_vmid.get(guest.vmid, guest)
         if listed.path == guest.path:
             raise
     return follow(api, listed)
@@ -74,7 +74,7 @@ def until_receptive(api: Api, guest: Guest, deadline: Deadline) -> Guest:
 def until_started_by_ha(api: Api, guest: Guest, deadline: Deadline) -> Guest:
     """If its LRM does not work, it stays off. Without an armed manager, a new resource stays queued."""
     with contextlib.suppress(Timeout):
-        status = ClusterView(api).find_ha_status()
+        status = ClusterView(api).ha.find_status()
         if status is None or (status.has_manager and not status.is_disarmed):
             guest = until_receptive(api, guest, deadline)
         guest = until_settled(api, guest, deadline, started=True)

@@ -119,7 +119,7 @@ def shut_down_together(
             reasons[guest.vmid] = failure_reason(error)
     view, running = ClusterView(api), {}
     for start in group:
-        if view.read_status(start.guest).has_process:
+        if view.guests.read_status(start.guest).has_process:
             running[start.guest] = reasons.get(start.guest.vmid, "it is still running")
     return running
 

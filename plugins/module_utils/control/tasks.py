@@ -31,7 +31,7 @@ def await_backup(api: Api, guest: Guest, seconds: float | None = None) -> None:
     def is_released() -> tuple[bool, str]:
         view = ClusterView(api)
         # the task of a job with several guests names none of them
-        is_held = view.read_config(guest).lock == BACKUP_LOCK and view.list_working_tasks(
+        is_held = view.guests.read_config(guest).lock == BACKUP_LOCK and view.tasks.list_working(
             guest.node, typefilter="vzdump"
         )
         return not is_held, "it is still locked"

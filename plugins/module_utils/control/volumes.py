@@ -18,7 +18,7 @@ from ..view.cluster import ClusterView
 
 def find_hold(view: ClusterView, node: str, volumes: Collection[str]) -> Finding | None:
     """Return why these volumes of a node must be neither freed nor overwritten."""
-    if kept := [volume for volume in volumes if view.is_kept(node, volume)]:
+    if kept := [volume for volume in volumes if view.replication.is_kept(node, volume)]:
         return Finding("", f"a recovery keeps {listed(kept)} on {node}, which may be newer", advise_finishing(node))
     return None
 

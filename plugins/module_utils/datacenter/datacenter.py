@@ -249,7 +249,7 @@ def _starts_balancing(change: Any) -> bool:
 
 
 def _is_managed(api: Any, sid: str, _node: str) -> bool:
-    return sid in ClusterView(api).ha_resources
+    return sid in ClusterView(api).ha.resources
 
 
 class NodeOptions(Settings):

@@ -39,12 +39,14 @@ class Departures:
         self.kept: list[int] = []
         self.findings: list[Finding] = []
         others = [
-            node for node in self._view.nodes.values() if node.is_online and node.name not in (guests.node, *closed)
+            node
+            for node in self._view.nodes.by_name.values()
+            if node.is_online and node.name not in (guests.node, *closed)
         ]
         self._free = {node.name: node.free_memory for node in others if node.has_metrics}
         running = sorted(guests.running(), key=lambda guest: -_need(guest))
         # the HA manager does not look at free memory, so the other guests get what it leaves
-        if managed := {guest.sid: guest for guest in running if self._view.read_status(guest).is_managed}:
+        if managed := {guest.sid: guest for guest in running if self._view.guests.read_status(guest).is_managed}:
             forecast = Forecast(self._view, guests.node)
             for sid, choice in forecast.choices(managed).items():
                 self._place_managed(managed[sid], choice, {sid, *forecast.idle})
@@ -63,7 +65,7 @@ class Departures:
         """Name the nodes that the plan has passed over, and this one if its guests could not return."""
         own = self._guests.node
         leaving = [step.guest for step in self.steps if step.action == "migrate"]
-        is_replicated = any(self._view.list_job_targets(guest.vmid) for guest in leaving)
+        is_replicated = any(self._view.replication.list_job_targets(guest.vmid) for guest in leaving)
         for node in (own, *self._free) if self.steps else ():
             for finding in check_addresses(self._view, node, is_replicated=is_replicated):
                 if node == own and leaving and not finding.warning:
@@ -109,16 +111,16 @@ class Departures:
 
     def _find_stale_lock(self, guest: Guest) -> list[Finding]:
         """A locked guest can neither be tagged nor shut down."""
-        lock = self._view.read_status(guest).lock
+        lock = self._view.guests.read_status(guest).lock
         found = find_stale_lock(guest, lock, self._view, guest.title) if lock else ()
         return [replace(finding, pending=False) for finding in found]
 
     def _one_way(self, target: str) -> bool:
         """Whether a guest gets an identity there, with which it can only return after this node is upgraded."""
-        return self._view.api.client.version < identity.SINCE <= self._view.read_version(target)
+        return self._view.api.client.version < identity.SINCE <= self._view.nodes.read_version(target)
 
     def _place_managed(self, guest: Guest, choice: Choice, harmless: Collection[str]) -> None:
-        if not choice.nodes and self._view.find_pin(guest.sid):
+        if not choice.nodes and self._view.ha.find_pin(guest.sid):
             # the manager leaves it where it is
             self._place(guest)
             return
@@ -145,7 +147,7 @@ class Departures:
         if (
             is_harmed
             and self._guests.rule(guest) == INTERRUPT
-            and self._view.list_kept_together(guest.sid) == {guest.sid}
+            and self._view.ha.list_kept_together(guest.sid) == {guest.sid}
         ):
             self.steps.append(GuestChange(guest, "stop", is_first=True))
             return
@@ -166,7 +168,7 @@ class Departures:
 
     def _counts_guests(self) -> bool:
         """Whether HA has the basic scheduler. The others weigh CPU and memory, and cannot be predicted."""
-        return self._view.read_option("crs").get("ha", "basic") == "basic"
+        return self._view.datacenter.read_option("crs").get("ha", "basic") == "basic"
 
     def _list_refusals(self, migration: Migration) -> list[Finding]:
         guest, target = migration.guest, migration.target

@@ -58,12 +58,12 @@ class Drain:
         self._convoy, self._view = convoy or Convoy(ConvoyOptions()), ClusterView(api, machine)
         self._api, self._machine, node = api, machine, machine.hostname
         self._guests, self._manager = Guests(self._view, node, rules), HaMaintenance(api, machine.cli, node)
-        self.ha = bool(self._view.ha_resources)
+        self.ha = bool(self._view.ha.resources)
         by_manager = self._view.list_drained_by_ha() if self.ha else []
         jobs = Readiness(api, retry=retry_jobs)
         plan = Departures(self._guests, jobs, [*closed, *by_manager], is_temporary=is_temporary)
         self.steps, self.kept, self.findings = plan.steps, plan.kept, plan.findings
-        if self.ha and self._view.ha_status.is_disarmed:
+        if self.ha and self._view.ha.status.is_disarmed:
             # it would ignore the request for maintenance
             self.findings.insert(
                 0, Finding("", "the HA manager is disarmed", "Run 'ha-manager crm-command arm-ha' first")
@@ -128,7 +128,7 @@ class Drain:
         rest = [step for step in own if not step.live]
         self._until_gone([*self.kept, *(int(step.guest.vmid) for step in rest)], timeout)
         # a guest that ignores its shutdown should not keep the others from leaving
-        read_config = self._view.read_config
+        read_config = self._view.guests.read_config
         rest.sort(
             key=lambda step: (-read_config(step.guest).startup.order, step.action == "stop", -int(step.guest.vmid))
         )
@@ -138,7 +138,7 @@ class Drain:
             await_settled(self._api, Deadline(timeout), lambda sid, _service: sid in moved)
             self._manager.require_started(moved)
         self._require_goal()
-        places = {vmid: guest.node for vmid, guest in self._view.fresh().guests.items()}
+        places = {vmid: guest.node for vmid, guest in self._view.fresh().guests.by_vmid.items()}
         self.steps = [replace(one, target=places.get(one.guest.vmid)) if one.managed else one for one in self.steps]
         return list(self._manager.forgotten(moved)) if moved else []
 
@@ -211,13 +211,13 @@ class Return:
         self._guests, self._manager = Guests(self._view, node, {}), manager or HaMaintenance(api, machine.cli, node)
         # the maintenance mode outlasts the last HA resource
         self._closed = ha and node in self._view.list_drained_by_ha()
-        self.ha = self._closed or (ha and bool(self._view.ha_resources))
-        self.away = self._manager.away(self._view.ha_status) if self.ha else []
+        self.ha = self._closed or (ha and bool(self._view.ha.resources))
+        self.away = self._manager.away(self._view.ha.status) if self.ha else []
         self.steps, self.findings = self._guests.returning()
-        managed = [guest for guest in self._view.guests.values() if guest.sid in self.away]
+        managed = [guest for guest in self._view.guests.by_vmid.values() if guest.sid in self.away]
         for migration in self._guests.plan_returns(self._view, managed):
             self.findings += migration.holds
-            if self._view.is_online(migration.guest.node):
+            if self._view.nodes.is_online(migration.guest.node):
                 self.findings += migration.foresee()
         self.changed = self._closed or bool(self.steps)
         self.active = self.changed or bool(self.away)

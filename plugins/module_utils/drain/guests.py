@@ -78,7 +78,7 @@ class Guests:
 
     def running(self) -> list[Guest]:
         """As the node itself says it at this moment."""
-        return [guest for guest in self.view.fresh().list_guests_on(self.node) if guest.status == "running"]
+        return [guest for guest in self.view.fresh().guests.list_on(self.node) if guest.status == "running"]
 
     # -- before the maintenance
 
@@ -92,13 +92,13 @@ class Guests:
             with recording.making_entry(step.summary()):
                 step.move.carry_out(self.api, seconds)
             return
-        shut_down = power.stop if self.view.read_status(guest).is_managed else power.shut_down
-        shut_down(self.api, guest, self.view.read_config(guest).startup.down or min(round(seconds), SHUTDOWN))
+        shut_down = power.stop if self.view.guests.read_status(guest).is_managed else power.shut_down
+        shut_down(self.api, guest, self.view.guests.read_config(guest).startup.down or min(round(seconds), SHUTDOWN))
 
     # -- after the maintenance
 
     def tagged(self) -> list[Guest]:
-        return [guest for guest in self.view.guests.values() if any(map(self._is_own, guest.tags))]
+        return [guest for guest in self.view.guests.by_vmid.values() if any(map(self._is_own, guest.tags))]
 
     def forget(self) -> None:
         """That guests on other nodes belong on this one."""
@@ -116,7 +116,7 @@ class Guests:
     def list_away(self, sids: Collection[str]) -> list[Migration]:
         """Return the way back of these guests of the HA manager, as they are now."""
         view = self.view.fresh()
-        guests = [guest for guest in view.guests.values() if guest.sid in sids] if sids else []
+        guests = [guest for guest in view.guests.by_vmid.values() if guest.sid in sids] if sids else []
         return list(self.plan_returns(view, guests))
 
     def fetch(self, sids: Collection[str], seconds: float) -> Iterator[Finding]:

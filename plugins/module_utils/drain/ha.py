@@ -55,7 +55,7 @@ class HaMaintenance:
         self.moved: set[str] = set()
 
     def status(self) -> HaStatus:
-        status = ClusterView(self.api).ha_status
+        status = ClusterView(self.api).ha.status
         self.moved.update(self.departing(status), self.away(status))
         return status
 
@@ -87,8 +87,8 @@ class HaMaintenance:
     def until_calm(self, deadline: Deadline) -> None:
         """Before a drain, because a guest on its way counts on two nodes. An earlier drain is resumed as it is."""
         view = ClusterView(self.api)
-        if view.ha_resources and not view.ha_status.is_disarmed:
-            resumed = self.node in view.ha_status.in_maintenance
+        if view.ha.resources and not view.ha.status.is_disarmed:
+            resumed = self.node in view.ha.status.in_maintenance
             await_settled(self.api, deadline, lambda _sid, one: not (resumed and one.node == self.node))
 
     def ask(self, verb: str) -> None:
@@ -119,8 +119,8 @@ class HaMaintenance:
         calm, attempts, view = Deadline(ROUNDS), Attempts(), ClusterView(self.api)
 
         def fails_back(sid: str) -> bool:
-            has_failback = get_switch(view.ha_resources.get(sid, {}), "failback") is not False
-            return has_failback and not get_switch(view.get_ha_group(sid), "nofailback")
+            has_failback = get_switch(view.ha.resources.get(sid, {}), "failback") is not False
+            return has_failback and not get_switch(view.ha.get_group(sid), "nofailback")
 
         def returned() -> tuple[bool, object]:
             nonlocal calm

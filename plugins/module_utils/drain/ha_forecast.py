@@ -32,12 +32,12 @@ class Choice:
 
 class Forecast:
     def __init__(self, view: ClusterView, leaving: str) -> None:
-        status = view.ha_status
-        self._rules, self._services, self.bundle = view.ha_rules, status.services, view.list_kept_together
-        self._online = {node for node in view.online_nodes if status.nodes.get(node, "online") == "online"}
+        status = view.ha.status
+        self._rules, self._services, self.bundle = view.ha.rules, status.services, view.ha.list_kept_together
+        self._online = {node for node in view.nodes.online if status.nodes.get(node, "online") == "online"}
         self._online -= {leaving, *status.in_maintenance}
         # since pve-ha-manager 5.2, the scheduler also counts guests that it does not manage
-        guests = view.guests.values() if view.api.client.version >= (9, 2) else ()
+        guests = view.guests.by_vmid.values() if view.api.client.version >= (9, 2) else ()
         self._others = [
             guest.node for guest in guests if guest.status == "running" and guest.sid not in status.services
         ]

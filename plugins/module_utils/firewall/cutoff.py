@@ -36,7 +36,7 @@ class Dependents:
 
     @cached_property
     def needs(self) -> list[Need]:
-        if not ClusterView(self.api).guests:
+        if not ClusterView(self.api).guests.by_vmid:
             return []
         return list(traffic.needs(Features(sdn=self._sdn, ceph=self._ceph_networks())))
 
@@ -100,7 +100,7 @@ class Dependents:
 
     @cached_property
     def _ceph_storages(self) -> set[str]:
-        return {storage.name for storage in ClusterView(self.api).list_ceph_storages("rbd")}
+        return {storage.name for storage in ClusterView(self.api).storages.list_of_ceph("rbd")}
 
     def _ceph_networks(self) -> list[str] | None:
         return self._read_ceph_networks() if self._ceph_storages else None

@@ -131,22 +131,24 @@ class FeatureRules:
 
     def _read_features(self) -> traffic.Features:
         view = ClusterView(self._api)
-        addresses = view.list_member_addresses()
+        addresses = view.nodes.list_member_addresses()
         datacenter = read_after_batch(self._api, DatacenterOptions()) if self._api.forecast else {}
         nodes = self._firewall.nodes
-        may_use_nftables = any(node.nftables for node in nodes) or len(nodes) < len(view.nodes)
+        may_use_nftables = any(node.nftables for node in nodes) or len(nodes) < len(view.nodes.by_name)
         return replace(
             Dependents(self._api).read_features(),
             datacenter=next(iter(datacenter.values()), {}),
             backup_servers=list(_list_own_servers(view, addresses)),
             addresses=addresses,
-            nftables=list(view.nodes) if may_use_nftables else [],
+            nftables=list(view.nodes.by_name) if may_use_nftables else [],
         )
 
 
 def _list_own_servers(view: ClusterView, addresses: Sequence[str]) -> Iterator[str]:
     """Yield the backup servers that run on a node, and that the cluster has a storage on."""
-    for storage in view.storages.values():
+    for storage in view.storages.by_name.values():
         server = str(storage.settings.get("server"))
-        if storage.settings.get("type") == "pbs" and (server in addresses or server.partition(".")[0] in view.nodes):
+        if storage.settings.get("type") == "pbs" and (
+            server in addresses or server.partition(".")[0] in view.nodes.by_name
+        ):
             yield server

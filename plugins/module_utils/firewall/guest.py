@@ -181,7 +181,7 @@ class GuestFirewall(WithLists):
 
     def named(self, api: Api, identities: Collection[str] | None) -> Iterable[Row]:
         """An empty firewall only counts as an item if it is to be configured."""
-        listed_guests = ClusterView(api).guests if identities is None or identities else {}
+        listed_guests = ClusterView(api).guests.by_vmid if identities is None or identities else {}
         guests = {vmid: guest for vmid, guest in listed_guests.items() if identities is None or vmid in identities}
         self._guests |= guests
         self._api = api
@@ -243,7 +243,7 @@ class GuestFirewall(WithLists):
         for item in (one for one in items if one.values.get("addresses") and one.key in self._guests):
             if any(map(shared_addresses.filters, (item.values, self._rows[item.key]))):
                 addresses = item.values["addresses"]
-                config = ClusterView(api).read_config(self._guests[item.key])
+                config = ClusterView(api).guests.read_config(self._guests[item.key])
                 self._interfaces[tuple(addresses)] = _interface(config.settings, addresses)
         self._given = {item.key: self._with_unknown(self._complete(item)) for item in items}
         return list(self._given.values())
@@ -388,11 +388,11 @@ class GuestFirewall(WithLists):
         view, guest = ClusterView(api), self._guests.get(vmid)
         if guest is None:
             return
-        is_offline = view.is_offline(guest.node)
+        is_offline = view.nodes.is_offline(guest.node)
         if is_offline and view.is_remote:
             yield Finding("enable", f"{guest.node} is offline, so the interfaces cannot be checked", warning=True)
             return
-        config = view.read_settings(guest) if is_offline else view.read_config(guest)
+        config = view.guests.read_settings(guest) if is_offline else view.guests.read_config(guest)
         if self._is_enabled(vmid) and guest_effect.is_filtered(config) and not self._is_new(vmid):
             return
         self._flagged[vmid] = guest_effect.list_undecided(config)

@@ -75,7 +75,7 @@ def is_filtered(config: Section) -> bool:
 
 
 def flag_interfaces(api: Api, guest: Guest) -> None:
-    config = ClusterView(api).read_config(guest)
+    config = ClusterView(api).guests.read_config(guest)
     if texts := {slot: f"{config.settings[slot]},firewall=1" for slot in list_undecided(config)}:
         api.put(f"{guest.path}/config", **texts, digest=config.settings.get("digest"))
 
@@ -83,14 +83,14 @@ def flag_interfaces(api: Api, guest: Guest) -> None:
 def has_address(api: Api, guest: Guest, address: str) -> bool:
     """Return whether a guest may still use an address. A VM keeps that of its last start, whatever cloud-init says now."""
     view = ClusterView(api)
-    if view.is_offline(guest.node):
+    if view.nodes.is_offline(guest.node):
         return True
     if api.forecast and guest.vmid in api.forecast.guests:
         settings: GuestOptions | Section = parse_options(api.forecast.guests[guest.vmid])
     else:
-        settings = view.read_config(guest)
+        settings = view.guests.read_config(guest)
     interfaces = [*settings.nics.values(), *settings.ipconfig.values()]
-    if guest.kind is VM and view.read_status(guest).is_running:
+    if guest.kind is VM and view.guests.read_status(guest).is_running:
         try:
             rows = api.get(f"{guest.path}/cloudinit")
         except ApiError:

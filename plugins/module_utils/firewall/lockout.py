@@ -103,7 +103,7 @@ def read(api: Any, on: bool, policy: str) -> Firewall:
 
 def _nodes(api: Any) -> Iterable[Node]:
     """Only those that are online."""
-    for name, address in ClusterView(api).addresses.items():
+    for name, address in ClusterView(api).nodes.addresses.items():
         with contextlib.suppress(ApiError, ConnectionLost):
             interfaces = api.get(f"/nodes/{name}/network")
             options = api.get(f"/nodes/{name}/firewall/options")

@@ -98,13 +98,13 @@ def uses(api: Any) -> dict[tuple[type[Resource], str], list[str]]:
         for one in IpSet().references(row):
             found.setdefault((one.resource, one.name), []).append(f"IP set {row['name']}")
     view = ClusterView(api)
-    for node in view.nodes:
+    for node in view.nodes.by_name:
         try:
             note(f"/nodes/{node}/firewall/rules", f"node {node}")
         except (ApiError, ConnectionLost):
             # it is offline
             continue
-    for guest in view.guests.values():
+    for guest in view.guests.by_vmid.values():
         for place, kind, name in _of_guest(api, f"{guest.path}/firewall"):
             found.setdefault((kind, name), []).append(f"{place} of {guest.kind.noun} {guest.vmid}")
     return found

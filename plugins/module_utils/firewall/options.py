@@ -118,7 +118,7 @@ class FirewallOptions(FirewallResource, Settings):
     @staticmethod
     def _nftables(api: Any) -> Iterable[tuple[str, str]]:
         """proxmox-ve-config/src/firewall/cluster.rs: proxmox-firewall takes no time for C(enable), only 0 and 1."""
-        for name in ClusterView(api).addresses:
+        for name in ClusterView(api).nodes.addresses:
             with contextlib.suppress(ApiError, ConnectionLost):
                 if int(api.get(f"/nodes/{name}/firewall/options").get("nftables") or 0):
                     yield f"not possible with nftables, which node {name} uses", _WITHOUT_TRIAL
@@ -219,7 +219,9 @@ class FirewallNodeOptions(FirewallResource, Settings):
         before, after = outcome(self, changes[0])
         if bool(before.get("nftables")) == bool(after.get("nftables")):
             return
-        running = [f"{guest.kind.noun} {guest.vmid}" for guest in ClusterView(api).list_running_on(api.client.node)]
+        running = [
+            f"{guest.kind.noun} {guest.vmid}" for guest in ClusterView(api).guests.list_running_on(api.client.node)
+        ]
         if running:
             problem = f"the firewalls of {some(sorted(running))} only work with the other backend after a restart"
             yield changes[0].finding("nftables", problem, "Shut these guests down and start them again", warning=True)

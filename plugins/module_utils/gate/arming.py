@@ -97,7 +97,7 @@ class Arming:
             return not frozen and not _state(rows).startswith("disarm"), f"{_state(rows)}; frozen: {', '.join(frozen)}"
 
         deadline.until("HA to be armed", armed, interval=1)
-        members = set(ClusterView(self.api).nodes)
+        members = set(ClusterView(self.api).nodes.by_name)
         left = [[node, service] for node, service in done.services if node in members - reached]
         self._note(Disarmed(left, arming=True) if left else None)
 
@@ -156,10 +156,10 @@ class Arming:
         """An older or stopped LRM would never follow it, and a guest that awaits its recovery defers it without end."""
         if self._without_lrm() & set(self._online()) or any(row.get("state") == "recovery" for row in self._rows()):
             return False
-        return all(ClusterView(self.api).read_version(node) >= (9, 2) for node in self._online())
+        return all(ClusterView(self.api).nodes.read_version(node) >= (9, 2) for node in self._online())
 
     def _online(self) -> list[str]:
-        return sorted(ClusterView(self.api).addresses)
+        return sorted(ClusterView(self.api).nodes.addresses)
 
     def _runs(self, node: str, service: str) -> bool:
         """One that is still stopping has its watchdog open."""

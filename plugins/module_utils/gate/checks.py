@@ -40,7 +40,7 @@ def until_idle(api: Api, node: str, deadline: Deadline) -> None:
 
     def running() -> tuple[bool, str]:
         # an update of the package lists harms nobody if it ends
-        tasks = [task for task in ClusterView(api).list_working_tasks(node) if task.type != "aptupdate"]
+        tasks = [task for task in ClusterView(api).tasks.list_working(node) if task.type != "aptupdate"]
         return not tasks, listed(tasks)
 
     deadline.until(f"the tasks on {node} to end", running, interval=2)
@@ -49,11 +49,11 @@ def until_idle(api: Api, node: str, deadline: Deadline) -> None:
 def check_held_guests(view: ClusterView) -> Iterator[Finding]:
     """HA moves the guests of a node that shuts down with the policy migrate, and of one that does not come back in time."""
     own = view.machine.hostname
-    for vmid in view.losses.guests:
-        for node in view.list_held_nodes(vmid):
+    for vmid in view.replication.losses.guests:
+        for node in view.replication.list_held_nodes(vmid):
             for sid in (f"vm:{vmid}", f"ct:{vmid}"):
-                service = view.ha_status.services.get(sid, HaService())
-                if (service.node, service.state) == (own, "started") and node != own and view.is_online(node):
+                service = view.ha.status.services.get(sid, HaService())
+                if (service.node, service.state) == (own, "started") and node != own and view.nodes.is_online(node):
                     yield describe_risk(sid, node).inside(f"reboot of {own}")
 
 

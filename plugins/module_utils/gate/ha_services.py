@@ -30,14 +30,14 @@ class HaServices:
 
     def check_drain(self) -> Iterator[Finding]:
         """A node that is in maintenance already needs no request."""
-        if not ClusterView(self._api).ha_resources or self._node in ClusterView(self._api).list_drained_by_ha():
+        if not ClusterView(self._api).ha.resources or self._node in ClusterView(self._api).list_drained_by_ha():
             return
         # a real run has started those that an interrupted run has stopped
         pending = self._record.read().ha is not None
         if state := self._read(self._node, _LRM):
             problem = f"{_LRM} {_DOWN[state]} on {self._node}, so the node cannot enter HA's maintenance mode"
             yield Finding("", problem, _advise(_LRM), pending=pending)
-        online = sorted(ClusterView(self._api).addresses)
+        online = sorted(ClusterView(self._api).nodes.addresses)
         if online and all(self._read(node, _CRM) for node in online):
             problem = f"there is no HA manager, because {_CRM} runs on none of {listed(online)}"
             yield Finding("", problem, _advise(_CRM), pending=pending)
@@ -47,7 +47,7 @@ class HaServices:
         if not targets:
             return
         pending = self._record.read().ha is not None
-        others = sorted(ClusterView(self._api).addresses.keys() - {self._node})
+        others = sorted(ClusterView(self._api).nodes.addresses.keys() - {self._node})
         states = {node: self._read(node, _LRM) for node in others if node in targets or None in targets}
         has_choice = not all(states.values())
         for node, state in states.items():
@@ -58,7 +58,7 @@ class HaServices:
     def check_return(self) -> Iterator[Finding]:
         """After a boot, an LRM that is stopped may be about to start."""
         view = ClusterView(self._api)
-        if view.ha_resources and self._node in view.list_drained_by_ha() and self._read(self._node, _LRM) == "failed":
+        if view.ha.resources and self._node in view.list_drained_by_ha() and self._read(self._node, _LRM) == "failed":
             problem = f"{_LRM} has failed on {self._node}, so the node cannot leave HA's maintenance mode"
             yield Finding("", problem, _advise(_LRM))
 

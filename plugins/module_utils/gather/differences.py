@@ -122,7 +122,7 @@ def _settle(
 def _new(api: Api, resource: Resource, listed: set[str]) -> Iterator[Difference]:
     nodes = {}
     if isinstance(resource, ManagedGuest):
-        nodes = {vmid: guest.node for vmid, guest in ClusterView(api).guests.items()}
+        nodes = {vmid: guest.node for vmid, guest in ClusterView(api).guests.by_vmid.items()}
     for key, item, notes in adoptable(api, resource, listed):
         if _is_pin(resource, key):
             continue

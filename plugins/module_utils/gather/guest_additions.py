@@ -141,7 +141,7 @@ class GuestComparison:
         return new is not None and not is_rounded(old, str(new))
 
     def _read_size(self, volume: str) -> str | None:
-        stored = ClusterView(self.api).find_volume(self.present.raw["location"], volume)
+        stored = ClusterView(self.api).storages.find_volume(self.present.raw["location"], volume)
         return f"{stored.size // 1024}K" if stored and stored.size else None
 
     def _is_filled_in(self, place: str, new: object, old: object, expected: Item) -> bool:

@@ -44,7 +44,7 @@ class _Node:
     def __init__(self, api: Api, disks: Disks) -> None:
         self.api, self.disks = api, disks
         self.view = ClusterView(api)
-        self.storages = self.view.storages
+        self.storages = self.view.storages.by_name
         self.notes: list[str] = []
 
     def candidates(self) -> Iterator[tuple[str, Callable[[], Item]]]:
@@ -93,7 +93,7 @@ class _Node:
         devices = [whole(disk) for disk in self.disks.all.values() if name in disk.groups]
         if len(devices) != 1:
             raise Invalid("it is on several disks" if devices else "it is not on a local disk")
-        thin = self.view.get_storage(name).type == "lvmthin"
+        thin = self.view.storages.get(name).type == "lvmthin"
         return self._try({"name": name, "type": "lvmthin" if thin else "lvm", "devices": devices})
 
     def _mount(self, path: str, unit: Row | None) -> Item:
@@ -116,7 +116,7 @@ class _Node:
 
     def _try(self, item: Item) -> Item:
         one = FileSystem.from_config(item)
-        storage = self.view.get_storage(one.name).settings
+        storage = self.view.storages.get(one.name).settings
         same = all(
             storage.get(key) == one.definition.get(key) for key in ("type", "pool", "vgname", "thinpool", "path")
         )

@@ -181,7 +181,7 @@ class ManagedGuest(GuestDefinition):
         return {Node, Storage, GuestImage, GuestSnippet, Vnet, HardwareMapping}
 
     def names(self, api: Any) -> set[str]:
-        return {vmid for vmid, guest in ClusterView(api).guests.items() if guest.kind is self.kind}
+        return {vmid for vmid, guest in ClusterView(api).guests.by_vmid.items() if guest.kind is self.kind}
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         return self.named(api, None if identity is None else [identity])
@@ -191,7 +191,9 @@ class ManagedGuest(GuestDefinition):
 
     def unreadable(self, api: Any) -> Iterable[str]:
         view = ClusterView(api)
-        return describe_offline_guests(view, [guest for guest in view.guests.values() if guest.kind is self.kind])
+        return describe_offline_guests(
+            view.nodes, [guest for guest in view.guests.by_vmid.values() if guest.kind is self.kind]
+        )
 
     def unknown(self, row: Mapping[str, Any], variant: Variant) -> Iterable[tuple[str, str]]:
         return [("", name) for name in omissions.list_unknown_settings(row)]

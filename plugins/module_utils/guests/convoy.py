@@ -84,7 +84,9 @@ class Convoy:
 
         for step in steps:
             claims = self._claims(view, step, steps) if step.target or self._workers else None
-            starts.append(Start(step.guest, view.read_config(step.guest).startup, partial(work, step), (), claims))
+            starts.append(
+                Start(step.guest, view.guests.read_config(step.guest).startup, partial(work, step), (), claims)
+            )
         start_in_order(view.api, starts)
         _raise_failures(steps, outcome)
 
@@ -120,16 +122,16 @@ def _rules_of(view: ClusterView, guest: Guest) -> list[str]:
     """The HA manager moves the guests of a rule together, or counts one that moves on both of its nodes."""
     # a token may lack Sys.Audit
     with contextlib.suppress(ApiError):
-        if view.read_status(guest).is_managed:
-            return [rule.title for rule in view.ha_rules if guest.sid in rule.guests and not rule.nodes]
+        if view.guests.read_status(guest).is_managed:
+            return [rule.title for rule in view.ha.rules if guest.sid in rule.guests and not rule.nodes]
     return []
 
 
 def _volume_groups_of(view: ClusterView, guest: Guest) -> Iterator[str]:
     """LVM may hold the lock of a storage for long while it frees a volume, and another migration would leave its own."""
-    config = view.read_config(guest)
+    config = view.guests.read_config(guest)
     for disk in (config.disks_with_memory_state | config.unused_disks).values():
-        storage = view.get_storage(disk.storage)
+        storage = view.storages.get(disk.storage)
         if storage.is_local and "vgname" in storage.settings:
             yield f"storage {storage.name} on {guest.node}"
 
@@ -138,10 +140,10 @@ def _count_migrations(view: ClusterView) -> int:
     """Return the most at once on each node. More than one needs a network that corosync does not use."""
     # a token may lack Sys.Audit, and a link with a host name may be in any network
     with contextlib.suppress(ApiError, ValueError):
-        if limit := get_number(view.options, "max_workers"):
+        if limit := get_number(view.datacenter.options, "max_workers"):
             return limit
-        network = ip_network(get_text(view.read_option("migration"), "network"), strict=False)
-        links = view.list_link_addresses()
+        network = ip_network(get_text(view.datacenter.read_option("migration"), "network"), strict=False)
+        links = view.nodes.list_link_addresses()
         if links and not any(ip_address(link) in network for link in links):
             return workers.PER_NODE
     return 1
@@ -158,5 +160,5 @@ def _follows(view: ClusterView, step: Step, earlier: Step) -> bool:
         return True
     if step.live or earlier.live:
         return False
-    startup = view.read_config(earlier.guest).startup
-    return bool(startup.up) or startup.order != view.read_config(step.guest).startup.order
+    startup = view.guests.read_config(earlier.guest).startup
+    return bool(startup.up) or startup.order != view.guests.read_config(step.guest).startup.order

@@ -56,7 +56,7 @@ class Storages:
 
     def __init__(self, api: Any, inactive: Collection[tuple[str, str]] = ()) -> None:
         self.inactive, self.view = inactive, ClusterView(api)
-        self.rows = self.view.storages
+        self.rows = self.view.storages.by_name
 
     def accepts(self, storage: str, kind: str | None) -> bool:
         return "path" in self.rows[storage].settings and kind in self.rows[storage].content
@@ -66,7 +66,7 @@ class Storages:
 
     def nodes(self, storage: str) -> list[str]:
         """Of a shared storage, one is enough."""
-        enabled = filter(self.rows[storage].is_enabled_on, self.view.online_nodes)
+        enabled = filter(self.rows[storage].is_enabled_on, self.view.nodes.online)
         found = [node for node in enabled if (node, storage) not in self.inactive]
         return found[:1] if self.shared(storage) else found
 
@@ -255,7 +255,7 @@ class GuestImage(Resource):
             try:
                 found[node] = _files(api, node, storage, kind)
             except ApiError:
-                if not storages.view.reports_inactive(node, storage):
+                if not storages.view.storages.reports_inactive(node, storage):
                     raise
                 self._inactive.add((node, storage))
                 if not storages.nodes(storage):
@@ -277,7 +277,7 @@ class GuestImage(Resource):
             storage, values = item.key.split(" ")[0], dict(item.values)
             given = values.pop("nodes", None)
             if storage in storages.rows and not storages.shared(storage):
-                away = set(filter(storages.view.is_offline, storages.view.nodes))
+                away = set(filter(storages.view.nodes.is_offline, storages.view.nodes.by_name))
                 values["nodes"] = sorted(set(given) - away) if given else storages.nodes(storage)
             result.append(replace(item, values=values))
         return result

@@ -62,23 +62,23 @@ class Transfer:
 
     def of_container(self) -> Iterator[Finding]:
         view, guest = self.view, self.guest
-        volumes = {one.id: one for one in self._mounted(view.read_config(guest))}
+        volumes = {one.id: one for one in self._mounted(view.guests.read_config(guest))}
         if not volumes:
             return
-        for name in view.list_snapshots(guest):
-            for one in self._mounted(view.read_config(guest, snapshot=name)):
+        for name in view.guests.list_snapshots(guest):
+            for one in self._mounted(view.guests.read_config(guest, snapshot=name)):
                 volumes.setdefault(one.id, one).snapshots.append(name)
         yield from self._obstacles(list(volumes.values()))
 
     def _mounted(self, config: Section) -> Iterator[LocalVolume]:
         for slot, mount in sorted(config.disks_with_unused.items()):
             volume = VolumeId.parse(mount.location)
-            if volume and self.view.get_storage(volume.storage).is_local:
+            if volume and self.view.storages.get(volume.storage).is_local:
                 yield LocalVolume(slot, volume, replicate=mount.replicate)
 
     def _obstacles(self, volumes: Sequence[LocalVolume]) -> Iterator[Finding]:
         guest = self.guest
-        if volumes and self.storage and not self.view.get_storage(self.storage).takes(guest.kind):
+        if volumes and self.storage and not self.view.storages.get(self.storage).takes(guest.kind):
             yield Finding("storage", f"{self.storage} does not have the content type {guest.kind.content}")
             return
         yield from filter(None, map(self._obstacle, volumes))
@@ -97,7 +97,7 @@ class Transfer:
             return Finding("", problem, "Detach it first")
         if self._is_replicated(volume):
             return None
-        live = self.guest.kind is VM and self.view.read_status(self.guest).is_running
+        live = self.guest.kind is VM and self.view.guests.read_status(self.guest).is_running
         if live and volume.snapshots:
             names, hint = listed(volume.snapshots), "Remove the snapshots"
             if self._is_sent(volume, snapshots=True):
@@ -131,12 +131,12 @@ class Transfer:
         return storage_types.migrates(volume.id.format, source.settings, target.settings, snapshots=snapshots)
 
     def _is_replicated(self, volume: LocalVolume) -> bool:
-        has_job = self.target in self.view.list_job_targets(self.guest.vmid)
-        return has_job and volume.replicate and not self.view.get_storage(volume.id.storage).breaks_replication
+        has_job = self.target in self.view.replication.list_job_targets(self.guest.vmid)
+        return has_job and volume.replicate and not self.view.storages.get(volume.id.storage).breaks_replication
 
     def _get_storages(self, volume: LocalVolume) -> tuple[Storage, Storage]:
         """Return where a volume is, and where it goes."""
-        return self.view.get_storage(volume.id.storage), self.view.get_storage(self.storage or volume.id.storage)
+        return self.view.storages.get(volume.id.storage), self.view.storages.get(self.storage or volume.id.storage)
 
 
 def _of_disk(volume: VolumeId, disk: Mapping[str, Any]) -> LocalVolume:

@@ -115,7 +115,7 @@ class Logins:
         if not (written.is_default(login.option.option) and written.lists_source):
             return False
         source = Present(wanted.clone, None, {}, {})
-        if wanted.clone not in ClusterView(self._api).guests:
+        if wanted.clone not in ClusterView(self._api).guests.by_vmid:
             return True
         if self._record.has(login.option, source):
             return not self._record.differs(login.option, login.text, source)
@@ -170,7 +170,7 @@ class Logins:
             script, text = _SET_KEYS, f"# --- BEGIN PVE ---\n{login.text}# --- END PVE ---\n"
         else:
             script, text = _SET_PASSWORD + (" -e" if _HASH.fullmatch(login.text) else ""), f"root:{login.text}"
-        guest = ClusterView(self._api).guests[login.item.key]
+        guest = ClusterView(self._api).guests.by_vmid[login.item.key]
         NodeFiles(self._api).run_in_container(guest.node, guest.vmid, script, text)
         self._record.remember(login.option, login.text, login.guest)
         self._record.save()

@@ -34,8 +34,8 @@ def migrate_guests(module: Any, options: MigrateOptions, api: Api) -> dict[str, 
     # one that is on its target may be about to leave it
     concerned = [
         guest
-        for guest in view.guests.values()
-        if (guest.vmid in targets or guest.node == source) and not view.is_offline(guest.node)
+        for guest in view.guests.by_vmid.values()
+        if (guest.vmid in targets or guest.node == source) and not view.nodes.is_offline(guest.node)
         if guest.node != targets.get(guest.vmid) or guest.ha_state in UNSETTLED
     ]
     if [guest for guest in concerned if await_migration(view, guest, seconds)]:
@@ -70,7 +70,7 @@ def _refuse_recall(migration: Migration) -> list[Finding]:
     guest, target = migration.guest, migration.target
     if list_refusals(migration.findings) or not migration.status.is_managed:
         return []
-    if group := migration.view.find_recalling_group(guest.sid, target):
+    if group := migration.view.ha.find_recalling_group(guest.sid, target):
         problem = f"{group} keeps {guest.title} on other nodes than {target}"
         return about(guest, [Finding("node", problem, "Change the group first")])
     return []
@@ -88,13 +88,13 @@ def _spread(
     view: ClusterView, node: str, others: Collection[str], plan: Callable[[Guest, str], Migration]
 ) -> Iterator[Migration]:
     """For all guests of a node but C(others). If no node can take a guest, the findings will be those of one."""
-    if not view.is_online(node):
+    if not view.nodes.is_online(node):
         raise InputError(
-            f"all_of: {f'{node} is offline' if node in view.nodes else missing('node', node, view.nodes)}."
+            f"all_of: {f'{node} is offline' if node in view.nodes.by_name else missing('node', node, view.nodes.by_name)}."
         )
-    if view.online_nodes == [node]:
+    if view.nodes.online == [node]:
         raise InputError(f"all_of: no other node than {node} is online.")
-    guests = [guest for guest in view.guests.values() if guest.node == node and guest.vmid not in others]
+    guests = [guest for guest in view.guests.by_vmid.values() if guest.node == node and guest.vmid not in others]
     if not guests:
         return
     places = Placement(view, [node, *view.maintenance])

@@ -66,11 +66,11 @@ class Migration:
 
     @property
     def status(self) -> GuestStatus:
-        return self.view.read_status(self.guest)
+        return self.view.guests.read_status(self.guest)
 
     @property
     def config(self) -> Section:
-        return self.view.read_config(self.guest)
+        return self.view.guests.read_config(self.guest)
 
     @cached_property
     def findings(self) -> list[Finding]:
@@ -95,19 +95,19 @@ class Migration:
     @cached_property
     def copied_storages(self) -> list[str]:
         """Those whose volumes would have to be copied to the new node."""
-        if self.target in self.view.list_job_targets(self.guest.vmid):
+        if self.target in self.view.replication.list_job_targets(self.guest.vmid):
             return []
-        return sorted(name for name in self.config.list_data_storages() if not self.view.get_storage(name).is_shared)
+        return sorted(name for name in self.config.list_data_storages() if not self.view.storages.get(name).is_shared)
 
     @cached_property
     def _needs(self) -> Needs:
         storages, space, vmid = set(), Counter[str](), self.guest.vmid
         # a job may not have run yet, and a disk may be exempt from it
-        has_job = self.target in self.view.list_job_targets(vmid)
-        replicas = self.view.find_replica_volumes(self.target, vmid) if has_job else []
+        has_job = self.target in self.view.replication.list_job_targets(vmid)
+        replicas = self.view.replication.find_replica_volumes(self.target, vmid) if has_job else []
         for disk in self.config.disks_with_unused.values():
             if disk.holds_data and disk.storage:
-                is_shared = self.view.get_storage(disk.storage).is_shared
+                is_shared = self.view.storages.get(disk.storage).is_shared
                 name = disk.storage if is_shared else self.storage or disk.storage
                 storages.add(name)
                 if disk.size and not is_shared:
@@ -156,9 +156,9 @@ class Migration:
         return by_node.get(self.target) or {}
 
     def _check_state(self) -> Iterator[Finding]:
-        if self.target not in self.view.nodes:
-            yield Finding("node", missing("node", self.target, self.view.nodes))
-        elif self.view.is_offline(self.target):
+        if self.target not in self.view.nodes.by_name:
+            yield Finding("node", missing("node", self.target, self.view.nodes.by_name))
+        elif self.view.nodes.is_offline(self.target):
             yield Finding("node", f"{self.target} is offline")
         elif self.status.lock:
             yield from check_lock(self.view, self.guest)
@@ -166,8 +166,8 @@ class Migration:
             # next_state_error in PVE/HA/Manager.pm
             problem = f"{self.guest.title} is in the HA state error, in which the HA manager does not move it"
             yield Finding("", problem, "See 'Error Recovery' in the manual of the HA manager")
-        elif self.storage is not None and self.storage not in self.view.storages:
-            yield Finding("storage", missing("storage", self.storage, self.view.storages))
+        elif self.storage is not None and self.storage not in self.view.storages.by_name:
+            yield Finding("storage", missing("storage", self.storage, self.view.storages.by_name))
         elif self.storage and self.status.is_managed:
             yield Finding("storage", "the HA manager cannot change the storage of a guest")
 
@@ -201,7 +201,7 @@ class Migration:
         yield from self.check_rules() if with_rules else ()
 
     def _check_addresses(self) -> Iterator[Finding]:
-        is_replicated = self.target in self.view.list_job_targets(self.guest.vmid)
+        is_replicated = self.target in self.view.replication.list_job_targets(self.guest.vmid)
         return check_addresses(self.view, self.target, is_replicated=is_replicated)
 
     def _describe(self, obstacle: Obstacle) -> Finding:
@@ -225,12 +225,12 @@ class Migration:
         return about(self.guest, map(self._describe, self.obstacles)) + self.check_replication()
 
     def _check_job(self) -> Iterator[Finding]:
-        if self.view.list_jobs(self.guest.vmid):
+        if self.view.replication.list_jobs(self.guest.vmid):
             yield from self.jobs.findings(self.guest.node, int(self.guest.vmid), self.target)
 
     def check_version(self) -> Iterator[Finding]:
         """For a guest that has an identity, or is about to get one."""
-        if (version := self.view.read_version(self.target)) < identity.SINCE:
+        if (version := self.view.nodes.read_version(self.target)) < identity.SINCE:
             problem = (
                 f"{self.target} has Proxmox VE {dotted(version)}, which would erase the identity of {self.guest.title}"
             )
@@ -240,14 +240,14 @@ class Migration:
         """The cause node-affinity names the guest itself (PVE/HA/Helpers.pm). An automatic pin follows the guest."""
         title, target = self.guest.title, self.target
         causes = [one for one in self._objections.get("blocking-ha-resources") or () if one["sid"] not in self.harmless]
-        if any(one.get("cause") == "node-affinity" for one in causes) and not self.view.find_pin(self.guest.sid):
+        if any(one.get("cause") == "node-affinity" for one in causes) and not self.view.ha.find_pin(self.guest.sid):
             yield Finding("node", f"a node affinity rule keeps {title} on other nodes than {target}")
         if names := sorted({str(one["sid"]) for one in causes if one.get("cause") != "node-affinity"}):
             yield Finding("node", f"an HA rule keeps {title} away from {listed(names)} on {target}")
         companions = self._preconditions.get("dependent-ha-resources") or ()
         if companions:
             yield Finding("", f"the HA manager also migrates {listed(companions)}", warning=True)
-        for guest in self.view.guests.values():
+        for guest in self.view.guests.by_vmid.values():
             if guest.sid in companions and guest.node != target:
                 follower = Migration(self.view, self.jobs, guest, target, returns=self.returns)
                 for obstacle in follower.obstacles:
@@ -275,7 +275,7 @@ class Migration:
             yield Finding("", f"{listed(bound)} of {title} only exists on {self.guest.node}", "Remove it first")
         if fixed := [name for name, one in sorted(mapped.items()) if is_running and not one.get("live-migration")]:
             yield Finding("", f"{listed(fixed)} of {title} cannot be migrated live", "Shut the VM down first")
-        replicas = self.view.list_job_targets(self.guest.vmid)
+        replicas = self.view.replication.list_job_targets(self.guest.vmid)
         if is_running and replicas and target not in replicas:
             yield Finding(
                 "node", f"{title} is replicated to {listed(replicas)}, and can only be migrated there while it runs"

@@ -29,11 +29,11 @@ _NOT_MOVED = "See 'ha-manager status' and the task log of its node."
 
 def await_migration(view: ClusterView, guest: Guest, seconds: float) -> bool:
     """Wait for a migration that is under way, such as one of an earlier run. Return whether there was any."""
-    status = view.read_status(guest)
+    status = view.guests.read_status(guest)
     if status.ha_state in UNSETTLED:
         settling.until_settled(view.api, guest, Deadline(seconds))
     elif status.lock == "migrate":
-        await_tasks(view.api, view.list_working_tasks(guest.node, vmid=guest.vmid), seconds)
+        await_tasks(view.api, view.tasks.list_working(guest.node, vmid=guest.vmid), seconds)
     return status.ha_state in UNSETTLED or status.lock == "migrate"
 
 
@@ -60,7 +60,7 @@ class Move:
         if not self.is_managed:
             self._request(api, self.guest, deadline)
             return
-        pin = ClusterView(api).find_pin(self.guest.sid)
+        pin = ClusterView(api).ha.find_pin(self.guest.sid)
         if pin is None or self.target in pin.nodes:
             self._move_managed(api, deadline)
             return
@@ -128,4 +128,4 @@ class Move:
             workers.fewer([f"node {self.target}"])
 
     def _locate(self, api: Api) -> Guest:
-        return ClusterView(api).guests[self.guest.vmid]
+        return ClusterView(api).guests.by_vmid[self.guest.vmid]

@@ -80,7 +80,7 @@ class NodeFiles:
             options = ["BatchMode=yes", "ConnectTimeout=10", f"HostKeyAlias={node}"]
             if self._machine.lstat(keys := f"/etc/pve/nodes/{node}/ssh_known_hosts"):
                 options += [f"UserKnownHostsFile={keys}", "GlobalKnownHostsFile=none"]
-            peer = self._view.addresses.get(node) or node
+            peer = self._view.nodes.addresses.get(node) or node
             words = ["ssh", *(f"-o{one}" for one in options), "-l", "root", "--", peer, shlex.join(words)]
         try:
             return self._machine.cli.run(Command(tuple(words)), secret=text, timeout=seconds).stdout

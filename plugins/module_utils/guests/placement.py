@@ -23,11 +23,11 @@ class Placement:
         # the node of each guest
         self.nodes: dict[int, str] = {}
         self.templates: dict[int, str] = {}
-        for node in view.nodes.values():
+        for node in view.nodes.by_name.values():
             if node.is_online and node.name not in closed:
                 # who lacks Sys.Audit is not told
                 self.memory[node.name] = node.memory or inf
-        for guest in view.guests.values():
+        for guest in view.guests.by_vmid.values():
             if guest.is_template:
                 self.templates[int(guest.vmid)] = guest.node
             elif guest.vmid not in view.planned.memory:
@@ -41,7 +41,7 @@ class Placement:
         """Return the nodes, the best first. C(memory) is in bytes. Nobody knows how full a node without metrics is."""
 
         def weigh(node: str) -> tuple[bool, bool, float, str]:
-            has_metrics = self._view.nodes.get(node, Node(node)).has_metrics
+            has_metrics = self._view.nodes.by_name.get(node, Node(node)).has_metrics
             return node in avoided, not has_metrics, (self.promised.get(node, 0) + memory) / self.memory[node], node
 
         return sorted(self.memory, key=weigh)

@@ -171,7 +171,7 @@ class Review:
         # Proxmox refuses to add a volume that cannot be replicated, but not to move one there
         replicated = {slot: storage for slot, storage in plan.moves.items() if plan.to_set.disks[slot].replicate}
         if replicated:
-            for finding in refuse_failing_jobs(self._view, self._view.list_jobs(plan.vmid), replicated):
+            for finding in refuse_failing_jobs(self._view, self._view.replication.list_jobs(plan.vmid), replicated):
                 yield finding.inside("move_volumes").inside(plan.where)
         yield from settings.check_unreadable_slots(plan, self._view)
         if plan.existing:
@@ -260,7 +260,7 @@ class Review:
             change = replace(change, wanted=replace(change.goal, values={**change.goal.values, "node": node}))
             if self._kind is VM and plan.starts_empty:
                 wanted = parse_options(settled.get(plan.vmid, change.goal).values)
-                change, warnings = arm.adapt_creation(change, wanted, self._view.read_architecture(node))
+                change, warnings = arm.adapt_creation(change, wanted, self._view.nodes.read_architecture(node))
                 yield from warnings
             self._store(change)
 

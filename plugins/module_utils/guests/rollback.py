@@ -92,13 +92,13 @@ def roll_back_guests(module: Any, options: RollbackOptions, api: Api) -> dict[st
 
 
 def _problems(view: ClusterView, guest: Guest, name: str, allow: Collection[str]) -> Iterator[Finding]:
-    times = view.read_snapshot_times(guest)
+    times = view.guests.read_snapshot_times(guest)
     if name not in times:
         yield Finding("snapshot", missing("snapshot", name, times), pending=True)
         return
     yield from check_lock(view, guest)
     # the list of guests is some seconds behind
-    word = f"{guest.vmid} {view.read_status(guest).name}".strip()
+    word = f"{guest.vmid} {view.guests.read_status(guest).name}".strip()
     if word not in allow:
         problem = f"everything that {guest.title} has written since the snapshot would be lost"
         yield Finding("", problem, f"To roll back, set allow_rollback: ['{word}']")
@@ -111,13 +111,13 @@ def _problems(view: ClusterView, guest: Guest, name: str, allow: Collection[str]
 
 def _check_other_users(view: ClusterView, guest: Guest, snapshot: str, allow: Collection[str]) -> Iterator[Finding]:
     """Proxmox rolls back each volume of the snapshot, whoever else has attached it."""
-    saved = view.read_config_file(guest).snapshots.get(snapshot)
+    saved = view.guests.read_config_file(guest).snapshots.get(snapshot)
     volumes = {disk.location for disk in saved.disks.values() if disk.holds_data} if saved else set()
     for use in list_volume_uses(view):
         if use.guest.vmid == guest.vmid or use.location not in volumes:
             continue
-        is_same = use.guest.node == guest.node or view.get_storage(find_storage(use.location)).is_shared
-        word = f"{use.guest.vmid} {view.read_settings(use.guest).name}".strip()
+        is_same = use.guest.node == guest.node or view.storages.get(find_storage(use.location)).is_shared
+        word = f"{use.guest.vmid} {view.guests.read_settings(use.guest).name}".strip()
         if is_same and word not in allow:
             problem = f"{use.guest.title} uses {use.location} as {use.slot}, and would lose what it has written, too"
             yield Finding("", problem, f"Detach it there, or add '{word}' to allow_rollback")
@@ -126,7 +126,7 @@ def _check_other_users(view: ClusterView, guest: Guest, snapshot: str, allow: Co
 def _in_the_way(view: ClusterView, guest: Guest, snapshot: str, later: Sequence[str]) -> list[str]:
     """Later snapshots of the same volumes, where storages cannot skip them (volume_rollback_is_possible)."""
     volumes = _volumes(_settings(view, guest, snapshot)) if later else set()
-    volumes = {volume for volume in volumes if _in_a_row(view.get_storage(find_storage(volume)).settings)}
+    volumes = {volume for volume in volumes if _in_a_row(view.storages.get(find_storage(volume)).settings)}
     return [name for name in sorted(later) if volumes and volumes & _volumes(_settings(view, guest, name))]
 
 
@@ -147,7 +147,7 @@ def _volumes(settings: Mapping[str, Any]) -> set[str]:
 def _plan(view: ClusterView, guest: Guest, item: Mapping[str, Any]) -> Rollback:
     now, then = _settings(view, guest), _settings(view, guest, item["snapshot"])
     different = {name for name in now.keys() | then.keys() if now.get(name) != then.get(name)}
-    is_running = view.read_status(guest).is_running
+    is_running = view.guests.read_status(guest).is_running
     return Rollback(
         guest,
         item["snapshot"],

@@ -19,7 +19,7 @@ _STARTS = ("qmstart", "vzstart", "hastart")
 def await_start(api: Api, rollback_upid: str) -> str | None:
     """Wait for the start that a rollback has begun, if any. Return the reason if it fails."""
     node, _pid, process_start, start_time, _type, vmid = rollback_upid.split(":")[1:7]
-    for task in ClusterView(api).list_tasks(node, vmid=vmid, since=int(start_time, 16)):
+    for task in ClusterView(api).tasks.list_all(node, vmid=vmid, since=int(start_time, 16)):
         # since has whole seconds, and so may include an earlier start
         is_later = task.process > int(process_start, 16)
         if task.type not in _STARTS or not is_later:

@@ -170,7 +170,7 @@ class GuestRun(ManyAtOnce):
 
     def _postpone_lost_guests(self, wanted: Sequence[Wanted]) -> None:
         """A guest that waits for its restore must not stop a recovery."""
-        known = {*ClusterView(self.api).guests, *self._rebuilds.by_vmid, *self.later}
+        known = {*ClusterView(self.api).guests.by_vmid, *self._rebuilds.by_vmid, *self.later}
         missing = [item for item in wanted if item.key not in known and not self.resource.gone(item.values)]
         if not missing or self._request.state == "deleted":
             return

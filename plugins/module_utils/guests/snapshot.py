@@ -95,12 +95,12 @@ class Snapshot(Resource):
     def named(self, api: Any, identities: Sequence[str] | None) -> Iterable[Mapping[str, Any]]:
         api.results.pop("created", None)
         view = ClusterView(api)
-        guests = list(view.guests.values())
+        guests = list(view.guests.by_vmid.values())
         if identities is not None:
             vmids = {one.split(" ")[0] for one in identities}
             guests = [guest for guest in guests if guest.vmid in vmids]
-            require_online(view, guests)
-        for guest in (guest for guest in guests if not view.is_offline(guest.node)):
+            require_online(view.nodes, guests)
+        for guest in (guest for guest in guests if not view.nodes.is_offline(guest.node)):
             for row in api.get(f"{guest.path}/snapshot"):
                 if row["name"] != "current":
                     when = datetime.fromtimestamp(row["snaptime"], UTC)
@@ -111,7 +111,7 @@ class Snapshot(Resource):
 
     def unreadable(self, api: Any) -> Iterable[str]:
         view = ClusterView(api)
-        return describe_offline_guests(view, view.guests.values())
+        return describe_offline_guests(view.nodes, view.guests.by_vmid.values())
 
     # -- planning
 
@@ -124,10 +124,10 @@ class Snapshot(Resource):
         new = [change for change in changes if change.action == "create"]
         view = ClusterView(api)
         for change in new:
-            guest = view.guests.get(change.key.split(" ")[0])
+            guest = view.guests.by_vmid.get(change.key.split(" ")[0])
             if guest and guest.is_template:
                 yield change.finding("", f"{guest.title} is a template, which cannot have snapshots")
-            elif guest and not view.has_feature(guest, "snapshot"):
+            elif guest and not view.guests.has_feature(guest, "snapshot"):
                 hint = "ZFS, LVM-thin, Ceph RBD and qcow2 images do"
                 yield change.finding("", f"not all volumes of {guest.title} support snapshots", hint)
 
@@ -142,7 +142,7 @@ class Snapshot(Resource):
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         vmid, name = change.key.split(" ")
-        guest = ClusterView(api).guests[vmid]
+        guest = ClusterView(api).guests.by_vmid[vmid]
         if guest.kind is CONTAINER:
             form.pop("vmstate", None)
         api.post(f"{guest.path}/snapshot", snapname=name, **form)

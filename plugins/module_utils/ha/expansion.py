@@ -57,7 +57,7 @@ def _warn_of_failback(
         sid = guest["sid"]
         if guest.get("failback") is not False or guest.get("state") == "absent" or items[sid].get("group"):
             continue
-        if "group" in items[sid] or not ClusterView(api).ha_resources.get(sid, {}).get("group"):
+        if "group" in items[sid] or not ClusterView(api).ha.resources.get(sid, {}).get("group"):
             reason = (
                 "before Proxmox VE 9, it is a setting of a group, and the guest gets none while its nodes are unknown"
             )
@@ -79,7 +79,7 @@ def _choose_pins(
 ) -> list[placement.Options]:
     """Return the entries for the automatic pins. Raises C(Refused)."""
     view = ClusterView(api)
-    if rules is not None and view.ha_groups:
+    if rules is not None and view.ha.groups:
         # Proxmox takes no rule until all nodes are upgraded
         return [make_entry(sid, nodes) for sid, nodes in select_pins(rules).items()]
     existing = select_pins({str(row["group"]): row for row in api.get(HaGroup.path)} if rules is None else rules)
@@ -90,8 +90,8 @@ def _choose_pins(
     others = list(_list_other_rules(view, modules, has_groups=rules is None))
     if given.get("excludes"):
         # an unlisted guest may be an excluded one, which no state takes out of its rules
-        unlisted = view.ha_resources.keys() - guests.keys() - released
-        for rule in view.ha_rules:
+        unlisted = view.ha.resources.keys() - guests.keys() - released
+        for rule in view.ha.rules:
             if rule.name in own:
                 own[rule.name] = replace(own[rule.name], guests=own[rule.name].guests | (rule.guests & unlisted))
             elif rules is not None and rule.guests & unlisted and not rule.is_pin:
@@ -131,7 +131,7 @@ def _list_other_rules(
         return
     names = {item["group" if has_groups else "rule"] for item in options["config"]}
     regrouped = {item["sid"] for item in modules["ha_resource"]["config"] if "group" in item}
-    for rule in view.ha_rules:
+    for rule in view.ha.rules:
         if rule.name not in names and not rule.is_pin:
             yield replace(rule, guests=rule.guests - regrouped)
 
@@ -141,7 +141,7 @@ def _with_stopped_states(given: Mapping[str, Any], client: Client) -> Sequence[M
     guests: Sequence[Mapping[str, Any]] | None = given["guests"]
     stopped = set(given["stopped"] or ())
     if stopped and given["state"] == "merged" and client.installed:
-        stopped -= ClusterView(Api(client)).ha_resources.keys()
+        stopped -= ClusterView(Api(client)).ha.resources.keys()
     return guests and [{**guest, "state": "stopped"} if guest.get("sid") in stopped else guest for guest in guests]
 
 
@@ -149,4 +149,4 @@ def _in_absent_groups(entries: Sequence[Mapping[str, Any]], client: Client) -> s
     absent = {str(one.get("name")) for one in entries if one.get("state") == "absent"}
     if not absent:
         return set()
-    return {sid for sid, row in ClusterView(Api(client)).ha_resources.items() if row.get("group") in absent}
+    return {sid for sid, row in ClusterView(Api(client)).ha.resources.items() if row.get("group") in absent}

@@ -56,7 +56,7 @@ def _check_move(view: ClusterView, picture: Picture, target: str) -> Iterator[Fi
     copied = []
     for disk in picture.list_own_disks():
         has_replica = target in targets and disk.replicate
-        if view.get_settled_storage(disk.storage).is_local and not has_replica:
+        if view.storages.get_settled(disk.storage).is_local and not has_replica:
             copied.append(disk)
     is_settled = len(picture.ha_nodes) == 1
     yield from map(describe_space, check_space(view, guest, picture.copy_to(target, copied), takes=is_settled))
@@ -66,14 +66,14 @@ def _check_transfer(view: ClusterView, picture: Picture, target: str) -> Iterato
     """Only Proxmox knows the snapshots and linked clones of a guest, so it is asked as long as it sees the same guest."""
     guest = picture.guest
     has_same_jobs = picture.stored and {job.id for job in picture.jobs} == {
-        job.id for job in view.list_jobs(guest.vmid)
+        job.id for job in view.replication.list_jobs(guest.vmid)
     }
-    if has_same_jobs and view.is_online(target) and not picture.changes_devices:
+    if has_same_jobs and view.nodes.is_online(target) and not picture.changes_devices:
         migration = Migration(view, Readiness(view.api, retry=False), guest, target, may_restart=True)
         yield from migration.check_transfer()
         return
     for slot, disk in sorted({**picture.disks, **picture.leftovers}.items()):
-        if view.get_settled_storage(find_storage(disk.file)).is_local:
+        if view.storages.get_settled(find_storage(disk.file)).is_local:
             yield Finding("", f"{slot} has the local image {disk.file}", "Eject it, or put it on a shared storage")
     for slot, device in sorted(picture.equipment.guest.passthrough.items()):
         if device.option == "virtiofs" and picture.ran:

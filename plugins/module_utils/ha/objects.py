@@ -133,7 +133,7 @@ class HaGroup(_OnNodes):
         yield from super().problems(api, changes)
         removed = {change.key: change for change in changes if change.action == "delete"}
         for group, change in removed.items():
-            for sid in ClusterView(api).list_ha_group(group):
+            for sid in ClusterView(api).ha.list_group(group):
                 awaits = (f"ha_resource {sid}: group", *awaited.guest(sid.partition(":")[2], "vmid"))
                 yield change.finding("", f"cannot be deleted: used by HA resource '{sid}'", pending=True, awaits=awaits)
         for change in changes:
@@ -142,7 +142,7 @@ class HaGroup(_OnNodes):
 
     @staticmethod
     def _has_member(api: Any, group: str, sid: str, _node: str) -> bool:
-        return sid in ClusterView(api).list_ha_group(group)
+        return sid in ClusterView(api).ha.list_group(group)
 
     def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
         return recovery_holds.settings(self, api, items)
@@ -220,14 +220,14 @@ class HaResource(_OfHa):
         created = [change for change in changes if change.action == "create"]
         view = ClusterView(api)
         for change in created:
-            guest = view.guests.get(change.key.partition(":")[2])
+            guest = view.guests.by_vmid.get(change.key.partition(":")[2])
             if guest and guest.sid != change.key:
                 yield change.finding("sid", f"the guest is {guest.sid}")
         for change in changes:
             yield from recovery_holds.check_ha_change(api, change, partial(self._may_move, api, change))
             # check_service_state in PVE/API2/HA/Resources.pm. An earlier task may still rebuild the guest.
             if change.action == "update" and change.to_set.get("state") != "disabled":
-                guest = view.guests.get(change.key.partition(":")[2])
+                guest = view.guests.by_vmid.get(change.key.partition(":")[2])
                 if guest and guest.ha_state == "error":
                     problem = "the guest is in error state, in which Proxmox refuses this change"
                     yield replace(
@@ -244,7 +244,7 @@ class HaResource(_OfHa):
         if any(after.get(name) or name in change.to_unset for name in ("failback", "auto-rebalance")):
             return True
         starts = after.get("state") == "started" or ("state" in change.to_unset and before.get("state") != "started")
-        return starts and ClusterView(api).rebalances_on_start
+        return starts and ClusterView(api).ha.rebalances_on_start
 
     def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
         for sid, place in places.items():
@@ -411,7 +411,7 @@ class HaRule(_OnNodes):
         needed = max((rule.nodes_needed for rule in map(affinity.rule, after) if rule), default=0)
 
         def probe() -> tuple[bool, Any]:
-            seen = ClusterView(api).ha_status.nodes
+            seen = ClusterView(api).ha.status.nodes
             return len(seen) >= needed, listed(sorted(seen)) or "none"
 
         if needed:

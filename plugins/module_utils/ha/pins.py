@@ -87,7 +87,7 @@ class Pins:
         own: Collection[str],
     ) -> None:
         self._view, self._state, self._guests, self._own = view, state, guests, own
-        self._before, self._after = Rules(view.ha_rules, state.nodes()), Rules(rules, state.nodes())
+        self._before, self._after = Rules(view.ha.rules, state.nodes()), Rules(rules, state.nodes())
         self._has_groups = view.api.client.version[0] < 9
         self._lacks: dict[str, Lacks | None] = {}
 
@@ -102,7 +102,7 @@ class Pins:
         for sid, nodes in pinned.items():
             yield make_entry(sid, nodes)
         for sid in sorted(existing.keys() - pinned.keys()):
-            is_managed_by_others = sid in self._view.ha_resources and sid not in self._guests and sid not in released
+            is_managed_by_others = sid in self._view.ha.resources and sid not in self._guests and sid not in released
             if not is_managed_by_others:
                 yield {"name": name_pin(sid), "state": "absent"}
 
@@ -128,14 +128,16 @@ class Pins:
 
     def _is_in_doubt(self, sid: str) -> bool:
         """Return whether HA is moving the guest, or has lost it. That costs a call, so it is the last question."""
-        return self._view.ha_status.services.get(sid, HaService()).state in IN_DOUBT
+        return self._view.ha.status.services.get(sid, HaService()).state in IN_DOUBT
 
     def _find_lacks(self, sid: str) -> Lacks | None:
         """Return None while nothing tells where the guest can run."""
         if sid not in self._lacks:
             vmid = sid.partition(":")[2]
-            guest = self._view.guests.get(vmid)
-            if vmid in self._view.losses.guests or (guest and (guest.sid != sid or self._view.is_offline(guest.node))):
+            guest = self._view.guests.by_vmid.get(vmid)
+            if vmid in self._view.replication.losses.guests or (
+                guest and (guest.sid != sid or self._view.nodes.is_offline(guest.node))
+            ):
                 self._lacks[sid] = None
             else:
                 self._lacks[sid] = find_lacks(self._state, sid, self._state.items(ReplicationJob))
@@ -152,7 +154,7 @@ class Pins:
                 continue
             reasons = lacks.select(self._after.list_allowed(sid))
             earlier = self._before.find_located(sid)
-            if earlier and earlier.name == rule.name and sid in self._view.ha_resources:
+            if earlier and earlier.name == rule.name and sid in self._view.ha.resources:
                 known = lacks.select(self._before.list_allowed(sid))
                 reasons = {node: reason for node, reason in reasons.items() if node not in known}
             if reasons and not self._is_in_doubt(sid):
@@ -167,7 +169,7 @@ class Pins:
             rule, failback = self._after.find_located(sid), guest.get("failback")
             if rule is None or rule.name in self._own or failback is None:
                 continue
-            if failback == bool(get_switch(self._view.ha_groups[rule.name], "nofailback")):
+            if failback == bool(get_switch(self._view.ha.groups[rule.name], "nofailback")):
                 problem = f"before Proxmox VE 9, this is a setting of {rule.title}, which the inventory does not list"
                 yield Finding(f"pve_ha_guests[{sid}].failback", problem, "Add that group to pve_ha_placement")
 

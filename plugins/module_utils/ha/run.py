@@ -146,19 +146,19 @@ def _list_consequences(state: LiveState, before: Settings, after: Settings) -> I
         possible = state.homes(sid.partition(":")[2])
         if len(possible) == 1:
             homes[sid] = min(possible)
-    online = {*view.online_nodes, *view.planned.joining}.difference(view.list_drained_by_ha())
+    online = {*view.nodes.online, *view.planned.joining}.difference(view.list_drained_by_ha())
     earlier, moves = predict_moves(before, homes, online), predict_moves(after, homes, online)
-    services, started = (view.find_ha_status() or HaStatus()).services, set(before.list_started())
+    services, started = (view.ha.find_status() or HaStatus()).services, set(before.list_started())
     for sid in after.list_started():
         vmid, nodes = sid.partition(":")[2], moves.get(sid, [])
         is_moved_anew = bool(nodes) and set(nodes) != set(earlier.get(sid, ()))
         is_started_anew = sid not in started and (bool(nodes) or not _is_running(state, vmid))
-        is_in_doubt = services.get(sid, HaService()).state in IN_DOUBT or vmid in view.losses.guests
+        is_in_doubt = services.get(sid, HaService()).state in IN_DOUBT or vmid in view.replication.losses.guests
         if not (is_moved_anew or is_started_anew) or is_in_doubt or homes.get(sid) not in online:
             continue
         picture = state.find_picture(vmid, with_power=True)
-        if picture is None and nodes and vmid in view.guests:
-            guest = view.guests[vmid]
+        if picture is None and nodes and vmid in view.guests.by_vmid:
+            guest = view.guests.by_vmid[vmid]
             picture = Picture(guest, Equipment(Section()), ran=guest.status == "running", is_complete=False)
         if picture is None or picture.guest.sid != sid or (picture.runs and not nodes):
             continue
@@ -169,12 +169,12 @@ def _list_consequences(state: LiveState, before: Settings, after: Settings) -> I
 
 def _is_running(state: LiveState, vmid: str) -> bool:
     """This takes no call for the guest."""
-    guest = state.view.guests.get(vmid)
+    guest = state.view.guests.by_vmid.get(vmid)
     return vmid not in state.pictures and guest is not None and guest.status == "running"
 
 
 def _list_jobs(state: LiveState, vmid: str, home: str) -> Iterator[PlannedJob]:
-    existing = {job.id: state.view.predict_target(job) for job in state.view.list_jobs(vmid)}
+    existing = {job.id: state.view.replication.predict_target(job) for job in state.view.replication.list_jobs(vmid)}
     for name, job in state.items(ReplicationJob).items():
         target = existing.get(name) or job.get("target", "")
         if guest_of(name) == vmid and target != home:

@@ -44,7 +44,9 @@ def read(client: Client, rows: Sequence[Row]) -> Backups:
     for first, *_others in capacity.grouped(row for row in places(rows) if row["status"] == "available"):
         name, node = first["storage"], first["node"]
         try:
-            volumes: list[Any] = [one.details for one in ClusterView(Api(client)).list_volumes(node, name, "backup")]
+            volumes: list[Any] = [
+                one.details for one in ClusterView(Api(client)).storages.list_volumes(node, name, "backup")
+            ]
         except ProxmoxError as error:
             found.errors.append(f"{name} on {node}: {error}")
             continue

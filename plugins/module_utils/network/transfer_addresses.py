@@ -25,10 +25,10 @@ _MOST_NODES = 64
 
 def check_addresses(view: ClusterView, node: str, *, is_replicated: bool = False) -> Iterator[Finding]:
     """The migration of a guest runs its replication job first, if that leads to the same node."""
-    if not view.is_online(node):
+    if not view.nodes.is_online(node):
         return
     try:
-        networks = transfers.list_networks(view.options)
+        networks = transfers.list_networks(view.datacenter.options)
     except ApiError:
         # a token may lack Sys.Audit
         return
@@ -46,13 +46,13 @@ def check_addresses(view: ClusterView, node: str, *, is_replicated: bool = False
 
 def _is_listed_by_api(view: ClusterView, network: str) -> bool:
     """The API knows no addresses from DHCP, SDN or included files. It then misses them on the other nodes, too."""
-    return any(transfers.select_inside(_list_configured(view, node) or (), network) for node in view.online_nodes)
+    return any(transfers.select_inside(_list_configured(view, node) or (), network) for node in view.nodes.online)
 
 
 def _list_configured(view: ClusterView, node: str) -> list[str] | None:
     """The API has one address of each family for each interface in /etc/network/interfaces. None without an answer."""
     try:
-        interfaces = view.read_interfaces(node).values()
+        interfaces = view.nodes.read_interfaces(node).values()
     except ProxmoxError:
         return None
     return [get_text(row, key) for row in interfaces for key in ("address", "address6") if row.get(key)]
@@ -63,6 +63,6 @@ def _read_addresses(view: ClusterView, node: str) -> tuple[list[str] | None, boo
     """Return the addresses, and whether these are all. Like Proxmox, this asks the node's kernel over SSH."""
     if view.machine.has_proxmox and not view.is_remote:
         with contextlib.suppress(ProxmoxError, ValueError):
-            output = run_on_member(view.machine, node, view.addresses.get(node), IP_ADDRESS)
+            output = run_on_member(view.machine, node, view.nodes.addresses.get(node), IP_ADDRESS)
             return transfers.list_addresses(json.loads(output)), True
     return _list_configured(view, node), False

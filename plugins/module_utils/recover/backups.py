@@ -45,7 +45,7 @@ def choose(catalog: Catalog, vmid: int, own: Saved, lost: Collection[str]) -> Ch
 def _list_closed_storages(catalog: Catalog, lost: Collection[str]) -> Iterator[tuple[float, str]]:
     """Yield the doubts about storages whose backups have survived, but that no node may list."""
     yesterday = time.time() - units.DAY
-    for name, storage in sorted(catalog.view.storages.items()):
+    for name, storage in sorted(catalog.view.storages.by_name.items()):
         if "backup" not in storage.content:
             continue
         is_stranded = bool(storage.nodes) and not catalog.nodes(name) and set(storage.nodes) <= set(lost)

@@ -25,7 +25,7 @@ def warn_of_restores(outage: Outage, ledger: Ledger, rescues: Iterable[Rescue], 
     """C(ceph): None if it does not answer."""
     vms = [rescue.guest.title for rescue in rescues if rescue.action == RESTORE and rescue.guest.kind is VM]
     storages = sorted(
-        one.name for one in outage.view.list_ceph_storages("rbd") if one.takes(VM) and not one.is_disabled
+        one.name for one in outage.view.storages.list_of_ceph("rbd") if one.takes(VM) and not one.is_disabled
     )
     if vms and storages and _may_block(ceph):
         problem = (

@@ -69,7 +69,11 @@ class Candidates:
         self, outage: Outage, copies: Copies, catalog: Catalog, space: Space, guest: Guest, affected: Affected | None
     ) -> None:
         self._outage, self._view, self._copies, self._catalog, self._space = outage, outage.view, copies, catalog, space
-        self._guest, self._config, self._affected = guest, outage.view.read_settings(guest), affected or Affected("")
+        self._guest, self._config, self._affected = (
+            guest,
+            outage.view.guests.read_settings(guest),
+            affected or Affected(""),
+        )
         self._disks = list_data_disks(self._config)
         self.doubts: list[str] = []
         self.choice = self._choose_backup()
@@ -97,10 +101,10 @@ class Candidates:
         return doubts
 
     def _choose_backup(self) -> backups.Choice:
-        is_shared = all(self._view.get_storage(disk.storage).is_shared for disk in self._disks.values())
+        is_shared = all(self._view.storages.get(disk.storage).is_shared for disk in self._disks.values())
         if is_shared:
             return backups.Choice()
-        own = Saved(self._guest.kind.type, self._view.read_file(self._guest))
+        own = Saved(self._guest.kind.type, self._view.guests.read_file(self._guest))
         return backups.choose(self._catalog, int(self._guest.vmid), own, self._outage.request.nodes)
 
     def _find_copies(self, node: str) -> dict[str, Copy]:
@@ -120,7 +124,7 @@ class Candidates:
         if not (backup and restored.needs_backup):
             yield plain
             return
-        if self._view.is_online(node):
+        if self._view.nodes.is_online(node):
             restored.obstacles += self._list_restore_obstacles(node, backup)
             if not (restored.obstacles or self._outage.reviving_storages):
                 restored = self._without_missing_volumes(restored, copies, backup)
@@ -132,7 +136,7 @@ class Candidates:
         """A volume on a shared storage is taken for granted, unless the restore could put an older one in its place."""
         shared = {}
         for slot, copy in copies.items():
-            if copy.kind == DISK and self._view.get_storage(self._disks[slot].storage).is_shared:
+            if copy.kind == DISK and self._view.storages.get(self._disks[slot].storage).is_shared:
                 shared[slot] = self._disks[slot]
         try:
             missing = self._copies.list_missing(self._guest, candidate.node, shared)
@@ -156,14 +160,14 @@ class Candidates:
                 candidate.sources[slot] = max(found, key=lambda copy: copy.time)
             else:
                 candidate.lost.append(slot)
-        if self._view.is_online(node):
+        if self._view.nodes.is_online(node):
             self._judge(candidate)
         return candidate
 
     def _list_needs(self) -> Needs:
         """Its local volumes are the business of C(Copies), and of the restore if it has one."""
         needs = Needs.of_config(self._guest, self._config)
-        shared = {name for name in needs.storages if self._view.get_storage(name).is_shared}
+        shared = {name for name in needs.storages if self._view.storages.get(name).is_shared}
         needs = replace(needs, storages=shared - self._outage.reviving_storages, is_down=True)
         if backup := self.choice.backup:
             saved = self._catalog.saved(backup)
@@ -195,7 +199,7 @@ class Candidates:
         """The drive needs no copy, because each start writes it anew. But it stays on its storage."""
         for slot, disk in self._config.disks.items():
             is_judged = disk.storage in {*self.needs.storages, *self._outage.reviving_storages}
-            if disk.is_cloud_init and not is_judged and not self._view.has_storage(node, disk.storage):
+            if disk.is_cloud_init and not is_judged and not self._view.storages.is_usable(node, disk.storage):
                 yield Obstacle(f"{node} lacks the storage {disk.storage} of its cloud-init drive {slot}")
 
     def _list_restore_obstacles(self, node: str, backup: Backup) -> list[str]:

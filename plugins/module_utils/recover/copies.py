@@ -60,11 +60,11 @@ class Copies:
 
     def find(self, guest: Guest, disk: Disk, node: str, doubts: list[str]) -> Copy | None:
         """Return what a node has of a volume. C(doubts) gets the reason if it may have a copy, but cannot tell."""
-        storage = self._view.get_storage(disk.storage)
+        storage = self._view.storages.get(disk.storage)
         if storage.is_shared:
             return Copy(DISK)
-        jobs = [job for job in self._view.list_jobs(guest.vmid) if job.target == node]
-        is_away = node in self._lost and not self._view.is_online(node)
+        jobs = [job for job in self._view.replication.list_jobs(guest.vmid) if job.target == node]
+        is_away = node in self._lost and not self._view.nodes.is_online(node)
         if not (storage.is_known and storage.is_enabled_on(node)):
             if storage.is_known and not is_away and (jobs or node == guest.node):
                 doubts.append(f"{node} may have {disk.volume}, but that storage is not enabled there")
@@ -85,7 +85,7 @@ class Copies:
 
     def is_intact(self, guest: Guest, doubts: list[str]) -> bool:
         """Return whether the guest's node is known to have all of its data."""
-        disks = list_data_disks(self._view.read_settings(guest)).values()
+        disks = list_data_disks(self._view.guests.read_settings(guest)).values()
         return all(self.find(guest, disk, guest.node, doubts) for disk in disks)
 
     def list_missing(self, guest: Guest, node: str, disks: Mapping[str, Disk]) -> list[str]:
@@ -97,7 +97,7 @@ class Copies:
         for slot, disk in disks.items():
             volume = VolumeId.parse(disk.volume)
             if volume and volume.owner == guest.vmid:
-                listed = self._view.fresh().list_volumes(node, disk.storage, vmid=guest.vmid)
+                listed = self._view.fresh().storages.list_volumes(node, disk.storage, vmid=guest.vmid)
                 if name_of(disk.volume) not in {name_of(found.id) for found in listed}:
                     missing.append(slot)
         return missing
@@ -109,22 +109,22 @@ class Copies:
         """
         if guest.node in self._lost or self.find(guest, disk, guest.node, []):
             return False
-        if lost not in self._view.list_job_targets(guest.vmid):
+        if lost not in self._view.replication.list_job_targets(guest.vmid):
             return True
-        states = self._outage.list_jobs_on(guest.node) if self._view.is_online(guest.node) else []
+        states = self._outage.list_jobs_on(guest.node) if self._view.nodes.is_online(guest.node) else []
         return any(str(job.vmid) == guest.vmid and job.target == lost and not job.synced for job in states)
 
     def _has(self, node: str, disk: Disk) -> bool:
-        if not self._view.is_online(node):
+        if not self._view.nodes.is_online(node):
             raise ProxmoxError("it is offline")
-        if not self._view.has_storage(node, disk.storage):
+        if not self._view.storages.is_usable(node, disk.storage):
             raise ProxmoxError("that storage is inactive")
-        return self._view.lists_volume(node, disk.volume)
+        return self._view.storages.lists_volume(node, disk.volume)
 
     def _date(self, node: str, disk: Disk, jobs: list[Job]) -> Copy | None:
         """A volume that no replication has written only shares its name with the guest's."""
         try:
-            moment = self._datasets.find_replication_time(node, self._view.get_storage(disk.storage), disk.volume)
+            moment = self._datasets.find_replication_time(node, self._view.storages.get(disk.storage), disk.volume)
         except ProxmoxError:
             if not jobs:
                 return None

@@ -25,37 +25,37 @@ class Failovers:
         """Yield those of these guests that have gone from a lost node to their replica."""
         for vmid in vmids:
             guest = self._outage.guests.get(vmid)
-            if guest and self._view.is_online(guest.node) and (sources := self.find_sources(guest)):
-                requested = self._view.get_requested_state(guest.sid)
+            if guest and self._view.nodes.is_online(guest.node) and (sources := self.find_sources(guest)):
+                requested = self._view.ha.get_requested_state(guest.sid)
                 remarks = ["HA has recovered it"] if requested in ("started", "stopped") else []
-                start = requested == "started" or self._view.read_status(guest).is_running
+                start = requested == "started" or self._view.guests.read_status(guest).is_running
                 yield Rescue(guest, FAILED_OVER, guest.node, sources, start=start, remarks=remarks)
 
     def foresee(self, guest: Guest) -> Iterator[str]:
         """Yield a remark for each node on which a guest of a lost node would find a replica."""
-        for job in self._view.list_jobs(guest.vmid):
-            if self._view.is_online(job.target) and (sources := self._read(guest, job, job.target)):
+        for job in self._view.replication.list_jobs(guest.vmid):
+            if self._view.nodes.is_online(job.target) and (sources := self._read(guest, job, job.target)):
                 yield f"On {job.target}, it goes on from {min(sources.values(), key=lambda copy: copy.time)}"
 
     def find_sources(self, guest: Guest) -> dict[str, Copy]:
         """Return by slot what a guest runs from, or nothing if it has not come from a lost node."""
         lost = self._outage.request.nodes
-        for job in self._view.list_jobs(guest.vmid):
+        for job in self._view.replication.list_jobs(guest.vmid):
             # before and after Proxmox has turned the job around
             if job.source in lost and job.target == guest.node:
                 return self._read(guest, job, guest.node)
             if job.target in lost and not self._outage.has_synced(guest, job.id):
                 # a new job of a guest that has always been here has left no snapshot
                 sources = self._read(guest, job, guest.node)
-                if guest.sid in self._view.ha_resources or UNKNOWN_REPLICA not in sources.values():
+                if guest.sid in self._view.ha.resources or UNKNOWN_REPLICA not in sources.values():
                     return sources
         return {}
 
     def _read(self, guest: Guest, job: Job, node: str) -> dict[str, Copy]:
         """Only this job's snapshot counts: the others may have run from the new node since."""
         sources = {}
-        for slot, disk in list_data_disks(self._view.read_settings(guest)).items():
-            storage = self._view.get_storage(disk.storage)
+        for slot, disk in list_data_disks(self._view.guests.read_settings(guest)).items():
+            storage = self._view.storages.get(disk.storage)
             if storage.is_shared:
                 sources[slot] = Copy(DISK)
             elif storage.type == "zfspool":

@@ -33,7 +33,7 @@ def check_names(outage: Outage, local: Membership, recorded: set[str], vmids: se
     for node in request.remove:
         if node not in request.nodes:
             yield Finding(variables.name("remove"), f"{node} is not one of the lost nodes ({listed(request.nodes)})")
-        elif outage.view.is_online(node):
+        elif outage.view.nodes.is_online(node):
             hint = "Leave it out of the removal to keep it. Otherwise, see 'Remove a node' in docs/hardware.md"
             yield Finding(variables.name("remove"), f"{node} is online", hint)
     known = {*vmids, *outage.guests, *(guest.name for guest in outage.guests.values())}
@@ -97,12 +97,12 @@ class FencingCheck:
         owners: dict[str, str] = {}
         for guest in self._guests:
             owners |= dict.fromkeys(
-                signs_of_life.list_guest_addresses(self._outage.view.read_settings(guest)), guest.title
+                signs_of_life.list_guest_addresses(self._outage.view.guests.read_settings(guest)), guest.title
             )
         # a stopped copy of a guest often has the same address
         for other in self._outage.guests.values():
             if other.node not in self._nodes and other.status == "running":
-                for address in signs_of_life.list_guest_addresses(self._outage.view.read_settings(other)):
+                for address in signs_of_life.list_guest_addresses(self._outage.view.guests.read_settings(other)):
                     owners.pop(address, None)
         if not request.is_rejoining:
             owners |= dict.fromkeys(answers.resolve(request.addresses), "the inventory")
@@ -120,7 +120,7 @@ class FencingCheck:
         """Return those of a node that is online."""
         addresses = signs_of_life.list_addresses(self._local, node)
         with contextlib.suppress(ProxmoxError):
-            for row in self._outage.view.read_interfaces(node).values():
+            for row in self._outage.view.nodes.read_interfaces(node).values():
                 addresses |= answers.resolve([get_text(row, "address"), get_text(row, "address6")])
         return addresses
 
@@ -138,9 +138,9 @@ class FencingCheck:
         outage = self._outage
         suspects = []
         self.unproven = {}
-        on_ceph = {storage.name for storage in outage.view.list_ceph_storages("rbd", "cephfs")}
+        on_ceph = {storage.name for storage in outage.view.storages.list_of_ceph("rbd", "cephfs")}
         for guest in self._guests:
-            config = outage.view.read_settings(guest)
+            config = outage.view.guests.read_settings(guest)
             if self.is_ceph_silent and config.list_data_storages() & on_ceph and not config.is_template:
                 self.unproven[guest.vmid] = "Ceph does not answer"
                 continue

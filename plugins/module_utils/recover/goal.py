@@ -103,4 +103,4 @@ class Goal:
         return None
 
     def _is_offline(self, node: str) -> bool:
-        return node in self._outage.members and not self._view.is_online(node)
+        return node in self._outage.members and not self._view.nodes.is_online(node)

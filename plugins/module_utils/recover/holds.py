@@ -49,9 +49,9 @@ def note_guests(outage: Outage, ledger: Ledger) -> None:
 def hold_failed_over(outage: Outage, ledger: Ledger) -> None:
     """For the guests that HA has taken from a lost node already. Their jobs have never run from where they are now."""
     away = outage.list_lost_nodes()
-    for job in outage.view.jobs if away else ():
+    for job in outage.view.replication.jobs if away else ():
         guest = outage.guests.get(str(job.vmid))
-        if guest is None or not outage.view.is_online(guest.node):
+        if guest is None or not outage.view.nodes.is_online(guest.node):
             continue
         if job.source in away:
             hold(outage, ledger, guest, job.source)
@@ -61,17 +61,19 @@ def hold_failed_over(outage: Outage, ledger: Ledger) -> None:
 
 def hold(outage: Outage, ledger: Ledger, guest: Guest, origin: str, only: str = "") -> None:
     """Before a guest leaves its volumes behind. Pause its jobs, or C(only) one, and keep it where it arrives."""
-    jobs = outage.view.fresh().list_jobs(guest.vmid)
+    jobs = outage.view.fresh().replication.list_jobs(guest.vmid)
     due = [job.id for job in jobs if job.enabled and not job.leaving and only in ("", job.id)]
     # the replica on another node that is offline may be newer, too
-    out_of_reach = [job.target for job in jobs if not only and outage.view.is_offline(job.target)]
+    out_of_reach = [job.target for job in jobs if not only and outage.view.nodes.is_offline(job.target)]
     with ledger.editing() as state:
         affected = state.guests.setdefault(guest.vmid, Affected(origin))
         affected.jobs = sorted({*affected.jobs, *due})
         affected.outdated = sorted({*affected.outdated, origin, *out_of_reach})
     for job_id in due:
         ledger.make(wording.item("pause", job_id, kind="replication job"), partial(runs.pause, outage.api, [job_id]))
-    partners = outage.view.list_kept_together(guest.sid) - {guest.sid} if guest.sid in outage.view.ha_resources else ()
+    partners = (
+        outage.view.ha.list_kept_together(guest.sid) - {guest.sid} if guest.sid in outage.view.ha.resources else ()
+    )
     for node in dict.fromkeys([origin, *out_of_reach]):
         pin(outage, ledger, guest, node)
         for partner in outage.guests.values():
@@ -98,21 +100,23 @@ def pin(outage: Outage, ledger: Ledger, guest: Guest, node: str) -> None:
 def _list_pins(outage: Outage, ledger: Ledger, guest: Guest, node: str) -> Iterator[tuple[str, str, int | None, int]]:
     """Yield the path, the setting, its present value, and the value that keeps the guest in its place."""
     view, sid = outage.view, guest.sid
-    resource = view.ha_resources.get(sid)
+    resource = view.ha.resources.get(sid)
     if not resource:
         return
     path = f"{HA_RESOURCES}/{sid}"
     # a guest follows its partners, and shares their rules
-    has_rule = any(rule.nodes and sid in rule.guests for rule in view.ha_rules) or len(view.list_kept_together(sid)) > 1
+    has_rule = (
+        any(rule.nodes and sid in rule.guests for rule in view.ha.rules) or len(view.ha.list_kept_together(sid)) > 1
+    )
     # without any rule, the manager still returns a guest to the node that it has left for a maintenance or a shutdown
-    returns = view.ha_status.services.get(sid, HaService()).home == node
-    if group := view.get_ha_group(sid):
+    returns = view.ha.status.services.get(sid, HaService()).home == node
+    if group := view.ha.get_group(sid):
         yield f"/cluster/ha/groups/{group['group']}", "nofailback", _read(group, "nofailback"), 1
     elif returns and outage.api.client.version[0] < 9:
         ledger.warn(f"HA will return {guest.title} to {node} at once", "To prevent that, put it into an HA group")
     elif has_rule or returns:
         yield path, "failback", _read(resource, "failback"), 0
-    if get_switch(view.read_option("crs"), "ha-auto-rebalance"):
+    if get_switch(view.datacenter.read_option("crs"), "ha-auto-rebalance"):
         yield path, "auto-rebalance", _read(resource, "auto-rebalance"), 0
 
 

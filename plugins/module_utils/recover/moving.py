@@ -56,13 +56,13 @@ class Mover:
             self._ledger.changes += [rescue.change(rescue.action) for rescue in due if rescue.action != KEEP]
             self._ledger.changes += [rescue.change("start") for rescue in due if rescue.start]
             for rescue in rescues:
-                is_staying = rescue.action == STAY and self._outage.view.is_online(rescue.node)
+                is_staying = rescue.action == STAY and self._outage.view.nodes.is_online(rescue.node)
                 if is_staying or (rescue.action == KEEP and not rescue.start):
                     self._only_hand_over(rescue.guest)
             return
         self._bring_and_start(due)
         for rescue in rescues:
-            if rescue.action == STAY and self._outage.view.is_online(rescue.node):
+            if rescue.action == STAY and self._outage.view.nodes.is_online(rescue.node):
                 self._only_hand_over(rescue.guest)
                 if rescue.is_hopeless and rescue.node in self._outage.request.nodes:
                     self._forget_start(rescue.guest)
@@ -71,7 +71,10 @@ class Mover:
         limit, by_vmid = self._outage.request.workers, {rescue.guest.vmid: rescue for rescue in rescues}
         starts = []
         for vmid, rescue in by_vmid.items():
-            startup, claims = self._outage.view.read_settings(rescue.guest).startup, {f"starts on {rescue.node}": limit}
+            startup, claims = (
+                self._outage.view.guests.read_settings(rescue.guest).startup,
+                {f"starts on {rescue.node}": limit},
+            )
             starts.append(Start(rescue.guest, startup, partial(self._start, rescue), [vmid], claims))
         # those that start first also arrive first
         arrivals = []
@@ -104,9 +107,9 @@ class Mover:
             affected = state.guests.setdefault(guest.vmid, Affected(origins[0], rescue.start))
             affected.origin = affected.origin if affected.origin in origins else origins[0]
             state.rejoining = dict.fromkeys(origins, False) | state.rejoining
-            if outage.view.get_requested_state(guest.sid) not in ("", "ignored"):
+            if outage.view.ha.get_requested_state(guest.sid) not in ("", "ignored"):
                 affected.ha_state, affected.start = (
-                    affected.ha_state or outage.view.get_requested_state(guest.sid),
+                    affected.ha_state or outage.view.ha.get_requested_state(guest.sid),
                     rescue.start,
                 )
             if rescue.action == RESTORE:
@@ -154,18 +157,18 @@ class Mover:
 
     def _require_idle(self, guest: Guest) -> None:
         """Its node may have come back since the plan was made, and HA's last attempt may still be running."""
-        if not ClusterView(self._api).is_online(guest.node):
+        if not ClusterView(self._api).nodes.is_online(guest.node):
             return
-        if not self._outage.view.is_online(guest.node):
+        if not self._outage.view.nodes.is_online(guest.node):
             raise ProxmoxError(f"{guest.node} has come back")
 
         def is_idle() -> tuple[bool, str]:
-            return not ClusterView(self._api).list_working_tasks(guest.node, vmid=guest.vmid), "a running task"
+            return not ClusterView(self._api).tasks.list_working(guest.node, vmid=guest.vmid), "a running task"
 
         Deadline(self._outage.request.timeout).until(f"the tasks of {guest.title} to end", is_idle, interval=1)
         if self._machine.lstat(guest.config_file) is None:
             raise ProxmoxError(f"it has left {guest.node} meanwhile. Run again")
-        if ClusterView(self._api).read_status(guest).has_process:
+        if ClusterView(self._api).guests.read_status(guest).has_process:
             raise ProxmoxError(f"it runs on {guest.node}")
 
     def _restore(self, rescue: Rescue, job: Job) -> None:
@@ -198,15 +201,15 @@ class Mover:
 
     def _check_surviving_volumes(self, rescue: Rescue) -> list[str]:
         """Return the volumes that outlast the restore. If a disk were missing, the backup's would silently take its name."""
-        config = self._outage.view.read_settings(rescue.guest)
+        config = self._outage.view.guests.read_settings(rescue.guest)
         disks = {slot: disk for slot, disk in config.disks.items() if slot in rescue.surviving_slots}
         if missing := Copies(self._outage).list_missing(rescue.guest, rescue.node, disks):
             raise ProxmoxError(f"{rescue.node} does not have {listed([disks[slot].volume for slot in missing])}")
         spared = [config.disks_with_unused[slot].volume for slot in rescue.surviving_slots]
-        whole = self._outage.view.read_config_file(rescue.guest)
+        whole = self._outage.view.guests.read_config_file(rescue.guest)
         for section in (whole.current, whole.pending, *whole.snapshots.values()):
             for disk in (*section.disks_with_memory_state.values(), *section.unused_disks.values()):
-                if disk.holds_data and self._outage.view.get_storage(disk.storage).is_shared:
+                if disk.holds_data and self._outage.view.storages.get(disk.storage).is_shared:
                     spared.append(disk.volume)
         return spared
 
@@ -216,7 +219,7 @@ class Mover:
         guest = rescue.guest.on(rescue.node)
 
         def has_arrived() -> tuple[bool, None]:
-            return ClusterView(self._api).find_config(guest) is not None, None
+            return ClusterView(self._api).guests.find_config(guest) is not None, None
 
         with self._ledger.making(rescue.change("start")):
             Deadline(_ARRIVAL_SECONDS).until(f"{guest.node} to see {guest.title}", has_arrived)

@@ -53,9 +53,9 @@ class OldVolumes:
     def free_cloud_init_drives(self) -> None:
         """A migration to the node needs their fixed names (PVE/QemuMigrate.pm). Proxmox writes such a drive at each start."""
         for guest in self._outage.guests.values():
-            for disk in self._view.read_settings(guest).disks.values():
-                storage = self._view.get_storage(disk.storage)
-                if disk.is_cloud_init and storage.is_local and self._view.has_storage(self._node, disk.storage):
+            for disk in self._view.guests.read_settings(guest).disks.values():
+                storage = self._view.storages.get(disk.storage)
+                if disk.is_cloud_init and storage.is_local and self._view.storages.is_usable(self._node, disk.storage):
                     self._free_cloud_init_drive(guest, storage, disk.volume)
 
     def _free_cloud_init_drive(self, guest: Guest, storage: Storage, volume: str) -> None:
@@ -73,17 +73,17 @@ class OldVolumes:
         return wording.entry(values, action, f"{volume} on {self._node}")
 
     def _list_volumes(self, storage: Storage, guest: Guest) -> list[StoredVolume]:
-        volumes = self._view.list_volumes(self._node, storage.name, guest.kind.content)
+        volumes = self._view.storages.list_volumes(self._node, storage.name, guest.kind.content)
         return [volume for volume in volumes if volume.vmid == guest.vmid]
 
     def _list_left_behind(self, guest: Guest) -> Iterator[tuple[Storage, str]]:
         """Two storages may show the same volume. It is listed once, under the storage that the guest uses."""
-        used = self._view.read_settings(guest).list_data_storages()
+        used = self._view.guests.read_settings(guest).list_data_storages()
         places = set()
-        for storage in sorted(self._view.storages.values(), key=lambda storage: storage.name not in used):
+        for storage in sorted(self._view.storages.by_name.values(), key=lambda storage: storage.name not in used):
             if not (storage.is_local and storage.takes(guest.kind) and storage.is_defined_for(self._node)):
                 continue
-            if not self._view.has_storage(self._node, storage.name):
+            if not self._view.storages.is_usable(self._node, storage.name):
                 if storage.name in used:
                     raise ProxmoxError(f"the storage {storage.name} is inactive")
                 continue
@@ -96,12 +96,14 @@ class OldVolumes:
 
     def _is_in_use(self, storage: Storage, volume: str) -> bool:
         """Return whether a guest of the node names the volume, on any storage with the same place, or by its path."""
-        aliases = [other.name for other in self._view.storages.values() if other.place == storage.place]
+        aliases = [other.name for other in self._view.storages.by_name.values() if other.place == storage.place]
         names = [f"{alias}:{volume.partition(':')[2]}" for alias in aliases]
         if pool := storage.settings.get("pool"):
             names.append(f"/{pool}/{name_of(volume)}")
         for resident in self._outage.guests.values():
-            if resident.node == self._node and any(_mentions(self._view.read_file(resident), name) for name in names):
+            if resident.node == self._node and any(
+                _mentions(self._view.guests.read_file(resident), name) for name in names
+            ):
                 return True
         return False
 

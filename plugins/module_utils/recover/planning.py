@@ -45,7 +45,7 @@ class Planner:
         self._copies = Copies(outage)
         self._catalog = Catalog(outage.view)
         self._space = Space(self._catalog)
-        self._free_memory = {node.name: node.free_memory for node in outage.view.nodes.values() if node.memory}
+        self._free_memory = {node.name: node.free_memory for node in outage.view.nodes.by_name.values() if node.memory}
 
     @cached_property
     def _placement(self) -> Placement:
@@ -56,7 +56,7 @@ class Planner:
 
     def plan(self, guest: Guest, start: bool, affected: Affected | None) -> Rescue:
         """C(affected): what an earlier run has recorded."""
-        config = self._view.read_settings(guest)
+        config = self._view.guests.read_settings(guest)
         if config.lock in ("create", "destroyed"):
             return Rescue(guest, STAY, guest.node, remarks=[f"It is incomplete (lock: {config.lock})"])
         if self._outage.will_be_online(guest.node) and self.is_intact(guest):
@@ -81,9 +81,9 @@ class Planner:
         if candidates.choice.backup and chosen.needs_backup:
             rescue.action, rescue.job = RESTORE, self._make_job(guest, chosen.node, candidates.choice.backup)
             rescue.backup_slots, rescue.space = candidates.choice.match.slots, candidates.needs.space
-            if self._view.is_online(chosen.node):
+            if self._view.nodes.is_online(chosen.node):
                 take_space(self._view, candidates.needs, chosen.node)
-            whole = self._view.read_config_file(guest)
+            whole = self._view.guests.read_config_file(guest)
             parts = {"snapshots": whole.snapshots, "pending changes": whole.pending.settings}
             rescue.remarks += [f"Its {name} are lost" for name, part in parts.items() if part]
             if twice := [slot for slot in rescue.surviving_slots if slot in rescue.backup_slots]:
@@ -121,7 +121,7 @@ class Planner:
             return equal[guest.node]
         full = [node for node in equal if self._free_memory.get(node, 0) < config.memory]
         # its job would have no target on the node of an outdated replica
-        avoided = full if len(full) < len(equal) and full else self._view.list_job_targets(guest.vmid)
+        avoided = full if len(full) < len(equal) and full else self._view.replication.list_job_targets(guest.vmid)
         return equal[next(filter(equal.__contains__, self._placement.rank(config.memory, avoided)), min(equal))]
 
     def _make_job(self, guest: Guest, node: str, backup: Backup) -> Job:
@@ -152,14 +152,14 @@ class Planner:
         if not is_current and config.settings.get("vmgenid", "0") != "0":
             # it tells a system, such as a domain controller, that it has gone back in time
             rescue.edits["vmgenid"] = str(uuid.uuid4())
-        if memory and not (is_current and self._view.get_storage(memory.storage).is_shared):
+        if memory and not (is_current and self._view.storages.get(memory.storage).is_shared):
             rescue.edits |= dict.fromkeys(config_text.HIBERNATION)
             rescue.remarks.append("It was hibernated, and will boot anew")
 
     def _revert_pending_disks(self, rescue: Rescue) -> None:
         """A start attaches them without looking whether they exist (vmconfig_apply_pending in PVE/QemuServer.pm)."""
         guest, node = rescue.guest, rescue.node
-        for slot, disk in self._view.read_config_file(guest).pending.disks.items():
+        for slot, disk in self._view.guests.read_config_file(guest).pending.disks.items():
             doubts: list[str] = []
             # a container's new mount point has only a size so far
             if disk.holds_data and VolumeId.parse(disk.volume):
@@ -172,8 +172,8 @@ class Planner:
                 rescue.remarks.append(f"Its pending {slot} is dropped, because {node} does not have {disk.location}")
 
     def _lacks_disc(self, node: str, disk: Disk) -> bool:
-        is_local_disc = disk.is_cd_drive and self._view.get_storage(disk.needed_storage).is_local
-        return is_local_disc and not self._view.find_volume(node, disk.file)
+        is_local_disc = disk.is_cd_drive and self._view.storages.get(disk.needed_storage).is_local
+        return is_local_disc and not self._view.storages.find_volume(node, disk.file)
 
     def _note_drawbacks(self, rescue: Rescue, drawbacks: Iterable[Obstacle]) -> None:
         for obstacle in drawbacks:

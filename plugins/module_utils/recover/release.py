@@ -41,14 +41,16 @@ class Release:
         # recover.yml runs on another member, so the last one could never be released
         if len(self._outage.members) == 1:
             nodes += self._outage.members.intersection(self._state.rejoining).difference(nodes)
-        for node in filter(self._view.is_online, nodes):
+        for node in filter(self._view.nodes.is_online, nodes):
             self._old_volumes(node).free_cloud_init_drives()
         for vmid, affected in list(self._state.guests.items()):
             if not affected.parked and {affected.origin, *affected.outdated}.intersection(nodes):
                 self._release_guest(self._outage.guests.get(vmid), affected)
         for node in nodes:
             is_gone = node not in self._outage.members
-            if node in self._state.rejoining and (is_gone or (self._view.is_online(node) and self._is_ready(node))):
+            if node in self._state.rejoining and (
+                is_gone or (self._view.nodes.is_online(node) and self._is_ready(node))
+            ):
                 self._release_node(node)
         self._forget_released_guests()
 
@@ -66,7 +68,7 @@ class Release:
 
     def _release_guest(self, guest: Guest | None, affected: Affected) -> None:
         """No copy is outdated before the guest has all its volumes again."""
-        if guest and not self._view.is_online(guest.node):
+        if guest and not self._view.nodes.is_online(guest.node):
             return
         if guest and guest.node in affected.outdated:
             self._note_failover(guest, affected)
@@ -90,8 +92,8 @@ class Release:
 
     def _has_room(self, guest: Guest, node: str, *, is_set_aside: bool) -> bool:
         """The old volumes keep their space, and the job sends everything again. A full thin pool stops all its guests."""
-        picture = Picture.of_config(guest, self._view.read_settings(guest))
-        replicas = [] if is_set_aside else self._view.find_replica_volumes(node, guest.vmid)
+        picture = Picture.of_config(guest, self._view.guests.read_settings(guest))
+        replicas = [] if is_set_aside else self._view.replication.find_replica_volumes(node, guest.vmid)
         disks = [disk for disk in picture.list_own_disks() if disk.replicate and disk.volume not in replicas]
         for obstacle in check_space(self._view, guest, picture.copy_to(node, disks)):
             problem = f"the new replica of {guest.title}: {obstacle.text}"
@@ -106,7 +108,7 @@ class Release:
 
     def _note_failover(self, guest: Guest, affected: Affected) -> None:
         """HA may have put the guest back on its old volumes. The node that it came from then has all that it wrote since."""
-        if not self._view.list_jobs(guest.vmid):
+        if not self._view.replication.list_jobs(guest.vmid):
             return
         for job in self._outage.list_jobs_on(guest.node):
             if str(job.vmid) == guest.vmid and not job.synced:
@@ -115,7 +117,7 @@ class Release:
 
     def _set_aside(self, guest: Guest, node: str) -> bool:
         """Return whether no job can touch the old volumes of a guest on a node any more."""
-        if not self._view.is_online(node):
+        if not self._view.nodes.is_online(node):
             return False
         doubts: list[str] = []
         try:
@@ -137,9 +139,9 @@ class Release:
             if node in guest.outdated or (guest.origin == node and (guest.parked or guest.ha_state)):
                 return False
         is_held = any(pin.node == node for pin in self._state.pins)
-        managed = (guest for guest in self._outage.guests.values() if guest.sid in self._view.ha_resources)
-        needed = {name for guest in managed for name in self._view.read_settings(guest).list_data_storages()}
-        if is_held and (inactive := sorted(name for name in needed if self._view.is_inactive(node, name))):
+        managed = (guest for guest in self._outage.guests.values() if guest.sid in self._view.ha.resources)
+        needed = {name for guest in managed for name in self._view.guests.read_settings(guest).list_data_storages()}
+        if is_held and (inactive := sorted(name for name in needed if self._view.storages.is_inactive(node, name))):
             problem = f"HA keeps its guests away from {node}, because {listed(inactive)} is inactive there"
             self._ledger.note_obstacle(node, problem, "Repair that, and run again")
             return False
@@ -152,10 +154,12 @@ class Release:
     def _list_lagging_jobs(self, node: str) -> dict[str, tuple[str, Job]]:
         """Return the jobs that lead to a node or begin there, and have no success to show, each with its source."""
         view = self._view.fresh()
-        guests = [self._outage.guests.get(str(job.vmid)) for job in view.jobs if node in (job.target, job.source)]
+        guests = [
+            self._outage.guests.get(str(job.vmid)) for job in view.replication.jobs if node in (job.target, job.source)
+        ]
         found = {}
-        for source in sorted({guest.node for guest in guests if guest and self._view.is_online(guest.node)}):
-            for job in view.list_jobs_on(source):
+        for source in sorted({guest.node for guest in guests if guest and self._view.nodes.is_online(guest.node)}):
+            for job in view.replication.list_jobs_on(source):
                 if node in (source, job.target) and job.enabled and (job.failures or not job.synced):
                     found[job.id] = source, job
         return found
@@ -200,9 +204,9 @@ class Release:
     def _waits(self, vmid: str) -> bool:
         """Return whether a later run has to start a guest."""
         guest = self._outage.guests.get(vmid)
-        if guest is None or not self._state.guests[vmid].start or guest.sid in self._view.ha_resources:
+        if guest is None or not self._state.guests[vmid].start or guest.sid in self._view.ha.resources:
             return False
-        return not (self._view.is_online(guest.node) and self._view.read_status(guest).is_running)
+        return not (self._view.nodes.is_online(guest.node) and self._view.guests.read_status(guest).is_running)
 
     def _unpin(self, pin: Pin) -> bool:
         collection, _slash, name = pin.path.rpartition("/")

@@ -122,10 +122,10 @@ class Recovery:
 
     def _check_ha(self, rescues: list[Rescue], outage: Outage) -> None:
         """Note what HA has made of the guests that were left to it."""
-        moved = {rescue.guest.sid for rescue in rescues if not outage.view.is_offline(rescue.node)}
+        moved = {rescue.guest.sid for rescue in rescues if not outage.view.nodes.is_offline(rescue.node)}
         with contextlib.suppress(Timeout):
             ha.await_settled(self._api, Deadline(self._request.timeout), lambda sid, _service: sid in moved)
-        services = outage.view.fresh().ha_status.services
+        services = outage.view.fresh().ha.status.services
         failed = [sid for sid, service in services.items() if service.state != "stopped" and not service.runs]
         failovers = Failovers(outage)
         for rescue in rescues:
@@ -152,7 +152,7 @@ class Recovery:
         for guest in outage.guests.values():
             for node in outage.list_lost_nodes():
                 holds.pin(outage, self._ledger, guest, node)
-            if guest.node in outage.list_lost_nodes() and outage.view.get_requested_state(guest.sid) not in (
+            if guest.node in outage.list_lost_nodes() and outage.view.ha.get_requested_state(guest.sid) not in (
                 "",
                 "ignored",
             ):
@@ -162,7 +162,7 @@ class Recovery:
     def _suspend_ha(self, outage: Outage, guest: Guest) -> None:
         with self._ledger.editing() as state:
             affected = state.guests[guest.vmid]
-            affected.ha_state = affected.ha_state or outage.view.get_requested_state(guest.sid)
+            affected.ha_state = affected.ha_state or outage.view.ha.get_requested_state(guest.sid)
             affected.start = affected.ha_state == "started"
         sid = guest.sid
         self._ledger.make(wording.item("suspend", f"HA for {sid}"), partial(ha.take, self._api, sid))

@@ -30,26 +30,28 @@ class Triage:
         """The largest guests choose their nodes first."""
         outage = self._outage
         guests = [guest for guest in outage.guests.values() if guest.vmid in vmids]
-        for guest in sorted(guests, key=lambda guest: (-outage.view.read_settings(guest).memory, int(guest.vmid))):
+        for guest in sorted(
+            guests, key=lambda guest: (-outage.view.guests.read_settings(guest).memory, int(guest.vmid))
+        ):
             if self._needs_help(guest):
                 yield self._decide(guest)
 
     def _needs_help(self, guest: Guest) -> bool:
         outage, state = self._outage, self._ledger.state
-        if not outage.view.is_online(guest.node):
+        if not outage.view.nodes.is_online(guest.node):
             return guest.node in self._request.nodes
         affected = state.guests.get(guest.vmid)
         if affected and affected.origin not in self._request.nodes:
             affected = None
         if affected and affected.ha_state:
             return True
-        is_managed = outage.view.get_requested_state(guest.sid) in ("started", "stopped")
+        is_managed = outage.view.ha.get_requested_state(guest.sid) in ("started", "stopped")
         is_waiting = affected and (state.rejoining.get(guest.node) or (affected.start and not is_managed))
         is_suspect = (is_managed or guest.node in self._request.nodes) and not outage.is_being_changed(guest)
         if not (is_waiting or (is_suspect and not self._planner.is_intact(guest))):
             return False
         # the cluster's list still has the status that the old node of a moved guest has reported
-        is_running = outage.view.read_status(guest).is_running
+        is_running = outage.view.guests.read_status(guest).is_running
         if is_running and affected:
             with self._ledger.editing():
                 affected.start = False
@@ -64,8 +66,8 @@ class Triage:
             return Rescue(guest, STAY, guest.node, remarks=["It was left out"])
         if is_off and guest.vmid in self._unproven:
             return Rescue(guest, STAY, guest.node, remarks=[self._unproven[guest.vmid]], may_pass=True)
-        start = outage.view.get_requested_state(guest.sid) == "started" or bool(affected and affected.start)
-        start = start and not outage.view.read_settings(guest).is_template
+        start = outage.view.ha.get_requested_state(guest.sid) == "started" or bool(affected and affected.start)
+        start = start and not outage.view.guests.read_settings(guest).is_template
         rescue = self._planner.plan(guest, start, affected)
         if affected and affected.start is None and rescue.action != STAY and not rescue.start:
             rescue.remarks.append("Nothing tells whether it was running")
@@ -73,10 +75,10 @@ class Triage:
 
     def _leave_to_ha(self, guest: Guest, affected: Affected | None) -> Rescue:
         outage, loss = self._outage, self._planner.find_loss(guest, affected)
-        if outage.view.ha_status.is_disarmed:
+        if outage.view.ha.status.is_disarmed:
             remark = "HA is disarmed. Run 'ha-manager crm-command arm-ha'"
             return loss or Rescue(guest, STAY, guest.node, remarks=[remark], may_pass=True)
-        rules = {outage.view.find_forbidding_rule(guest.sid, node) for node in outage.list_hosts()}
+        rules = {outage.view.ha.find_forbidding_rule(guest.sid, node) for node in outage.list_hosts()}
         if all(rules):
             return loss or Rescue(guest, STAY, guest.node, remarks=[f"T{min(rules)[1:]} allows no other node"])
         if loss:

@@ -25,12 +25,12 @@ def find_named(
     wanted = [str(item["vmid"]) for item in items]
     found, findings = [], []
     for number, (vmid, item) in enumerate(zip(wanted, items, strict=True)):
-        where, guest = f"guests[{vmid}]", view.guests.get(vmid)
+        where, guest = f"guests[{vmid}]", view.guests.by_vmid.get(vmid)
         if vmid in wanted[:number]:
             findings.append(Finding(where, "listed twice"))
         elif guest is None:
-            findings.append(Finding(where, missing("guest", vmid, view.guests), pending=True))
-        elif view.is_offline(guest.node):
+            findings.append(Finding(where, missing("guest", vmid, view.guests.by_vmid), pending=True))
+        elif view.nodes.is_offline(guest.node):
             findings.append(Finding(where, f"{guest.title} is on the node {guest.node}, which is offline"))
         else:
             found.append((guest, item))
@@ -42,7 +42,7 @@ def about(guest: Guest, findings: Iterable[Finding]) -> list[Finding]:
 
 
 def check_lock(view: ClusterView, guest: Guest) -> Iterator[Finding]:
-    if lock := view.read_status(guest).lock:
+    if lock := view.guests.read_status(guest).lock:
         yield Finding("", f"{guest.title} is locked ({lock})", guest.advise_on_lock())
 
 

@@ -29,17 +29,17 @@ class Attached:
 
     def is_running(self, api: Api) -> bool:
         """Ask the guest's node, because the status in the cluster may be ten seconds old."""
-        return ClusterView(api).read_status(self.guest).has_process
+        return ClusterView(api).guests.read_status(self.guest).has_process
 
 
 def read(api: Api) -> Iterator[Attached]:
     """Yield the guests of the nodes that are not offline."""
     view = ClusterView(api)
-    for guest in view.guests.values():
-        if view.is_offline(guest.node):
+    for guest in view.guests.by_vmid.values():
+        if view.nodes.is_offline(guest.node):
             continue
         try:
-            config = view.read_config(guest, current=True)
+            config = view.guests.read_config(guest, current=True)
         except ApiError as error:
             if "does not exist" in error.reason:
                 continue

@@ -61,7 +61,7 @@ class Exclusion:
     @classmethod
     def read(cls, api: Api, options: Mapping[str, Sequence[str]]) -> Exclusion:
         """C(options): as in C(OPTIONS)."""
-        return cls(options["tags"], options["pools"], ClusterView(api).guests if api.installed else {})
+        return cls(options["tags"], options["pools"], ClusterView(api).guests.by_vmid if api.installed else {})
 
     def describe_unmatched(self) -> Iterator[str]:
         """Yield a warning for each tag and pool that excludes no guest."""
@@ -191,7 +191,7 @@ class Exclusion:
 
 def _list_in_group(api: Api, group: str) -> list[str]:
     """Return the VMIDs in an HA group. The HA resources name their group (PVE/HA/Resources.pm)."""
-    return [sid.partition(":")[2] for sid in ClusterView(api).list_ha_group(group)]
+    return [sid.partition(":")[2] for sid in ClusterView(api).ha.list_group(group)]
 
 
 def _find_member_list(resource: Resource) -> MemberList | None:

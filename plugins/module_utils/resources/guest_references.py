@@ -83,8 +83,8 @@ def find_users(api: Api, names: Collection[str], references: References) -> dict
 
 def _read_configs(api: Api) -> Iterator[tuple[Guest, Section | None]]:
     view = ClusterView(api)
-    for guest in view.guests.values():
+    for guest in view.guests.by_vmid.values():
         try:
-            yield guest, None if view.is_offline(guest.node) else view.read_config(guest)
+            yield guest, None if view.nodes.is_offline(guest.node) else view.guests.read_config(guest)
         except (ApiError, ConnectionLost):
             yield guest, None

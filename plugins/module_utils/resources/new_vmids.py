@@ -28,7 +28,7 @@ class NewVmids:
 
     @classmethod
     def read(cls, view: ClusterView) -> NewVmids:
-        option = view.read_option("next-id") if view.api.client.version >= SINCE else {}
+        option = view.datacenter.read_option("next-id") if view.api.client.version >= SINCE else {}
         if not get_switch(option, "enforce"):
             return cls()
         unique = bool(get_switch(option, "unique"))

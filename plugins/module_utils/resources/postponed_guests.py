@@ -20,11 +20,11 @@ def postpone_guests(resource: Resource, api: Api, items: Sequence[Wanted]) -> di
     if not (items and (offline or new)):
         return {}
     view = ClusterView(api)
-    nodes = {vmid: guest.node for vmid, guest in view.guests.items()}
+    nodes = {vmid: guest.node for vmid, guest in view.guests.by_vmid.items()}
     found = {}
     for item in items:
         node = nodes.get(item.key) or str(item.values.get("node"))
-        if offline and view.is_offline(node):
+        if offline and view.nodes.is_offline(node):
             found[item.key] = f"its node {node} is offline"
         elif new and item.key not in nodes and not resource.gone(item.values):
             found[item.key] = "this run creates no guests"

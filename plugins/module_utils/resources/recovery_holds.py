@@ -20,7 +20,7 @@ from .cluster import Guest
 
 def settings(resource: Resource, api: Api, items: Sequence[Wanted]) -> dict[str, str]:
     """The jobs and HA settings that keep the newer data on a lost node from being overwritten."""
-    held = ClusterView(api).losses.list_held_paths() if items else {}
+    held = ClusterView(api).replication.losses.list_held_paths() if items else {}
     nodes = {item.key: held.get(resource.address(item.key)) for item in items if held}
     return {key: describe_hold(node) for key, node in nodes.items() if node}
 
@@ -43,7 +43,7 @@ def ha_resources(api: Api, items: Sequence[Wanted]) -> dict[str, str]:
 
 def _find_parked(api: Api, vmids: Mapping[str, str]) -> dict[str, str]:
     """Return the reason for each item whose guest's restore has not ended. C(vmids): by item."""
-    affected = ClusterView(api).losses.guests if vmids else {}
+    affected = ClusterView(api).replication.losses.guests if vmids else {}
     return {
         key: f"its restore was interrupted. {advice(affected[vmid].origin)}"
         for key, vmid in vmids.items()
@@ -54,8 +54,8 @@ def _find_parked(api: Api, vmids: Mapping[str, str]) -> dict[str, str]:
 def check_ha_change(api: Api, change: Change, may_move: Callable[[str, str], bool]) -> Iterator[Finding]:
     """Refuse a setting by which HA may migrate a held guest. C(may_move) takes an HA resource and a node."""
     view = ClusterView(api)
-    for vmid in view.losses.guests:
-        for node in view.list_held_nodes(vmid):
-            guest = view.guests.get(vmid)
+    for vmid in view.replication.losses.guests:
+        for node in view.replication.list_held_nodes(vmid):
+            guest = view.guests.by_vmid.get(vmid)
             if guest and node != guest.node and may_move(guest.sid, node):
                 yield describe_risk(guest.sid, node).inside(change.where)

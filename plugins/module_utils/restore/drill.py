@@ -180,8 +180,8 @@ def _has_agent(restorer: Restorer, subject: Subject) -> bool:
     if last and last.name == subject.name and last.booted:
         return True
     view = ClusterView(restorer.api)
-    guest = view.guests.get(str(subject.vmid))
-    if guest is None or guest.status != "running" or view.is_offline(guest.node):
+    guest = view.guests.by_vmid.get(str(subject.vmid))
+    if guest is None or guest.status != "running" or view.nodes.is_offline(guest.node):
         return False
     return probes.agent_answers(restorer.api, guest.path)
 

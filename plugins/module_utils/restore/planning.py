@@ -235,7 +235,7 @@ class RestorePlan:
         if before is None and item.backup is None:
             before = self.options.before
         choice.read_limit(before)
-        if present and not self.options.all and not self.view.is_online(present.node):
+        if present and not self.options.all and not self.view.nodes.is_online(present.node):
             problem = f"{replace(present, name=self._names[vmid]).title} is down with {present.node}, which is offline"
             raise Invalid(problem, f"{advice(present.node)}, or set new_vmid")
         stays = present is not None and not self._may_replace(vmid)
@@ -258,7 +258,7 @@ class RestorePlan:
             return
         layout = Layout.of(saved, self.options.storages)
         if present is None and not item.node:
-            item = replace(item, avoid_nodes=[*(item.avoid_nodes or ()), *self.view.list_job_targets(vmid)])
+            item = replace(item, avoid_nodes=[*(item.avoid_nodes or ()), *self.view.replication.list_job_targets(vmid)])
         needs = Needs.of_config(Guest(str(vmid), KINDS[backup.type], ""), saved.config)
         needs = replace(needs, storages=(), space=self.space.measure(backup, saved, layout), starts=False)
         node = self._node(
@@ -291,7 +291,7 @@ class RestorePlan:
 
     def _orphans(self, vmid: int, node: str) -> Iterator[Finding]:
         """Name the ZFS volumes of a guest that has lost its configuration."""
-        if vmid not in self.present and (volumes := self.view.find_replica_volumes(node, vmid)):
+        if vmid not in self.present and (volumes := self.view.replication.find_replica_volumes(node, vmid)):
             problem = f"{node} still has {listed(volumes)} from an earlier guest {vmid}"
             yield Finding("", problem, "The backup is restored beside that data, which may be newer", warning=True)
 
@@ -333,8 +333,8 @@ class RestorePlan:
             ranked = placement.rank(needs.memory, {*filter(None, apart), *(item.avoid_nodes or ())})
             able = (one for one in ranked if not any(check(one)))
             node = choose_node(self.view, needs, able) or min(ranked, default=backup.node)
-        if not self.view.is_online(node):
-            raise Invalid(f"{missing('node', node, self.view.online_nodes)} that is online", path="node")
+        if not self.view.nodes.is_online(node):
+            raise Invalid(f"{missing('node', node, self.view.nodes.online)} that is online", path="node")
         if text := self.view.describe_maintenance(node):
             raise Invalid(text, "End the maintenance first", "node")
         return str(node)

@@ -56,7 +56,10 @@ class OldReplicas:
         """A disk of a VM that is not in the backup survives, and so does its replica. C(paused): by this restore."""
         replaced = [volume for slot, volume in copies.replicated(old).items() if slot in layout.placed]
         found, view = cls(), ClusterView(api)
-        jobs = [replace(job, enabled=job.enabled or job.id in paused) for job in view.list_job_states(node, vmid)]
+        jobs = [
+            replace(job, enabled=job.enabled or job.id in paused)
+            for job in view.replication.list_job_states(node, vmid)
+        ]
         for replica in copies.survey(api, node, jobs, replaced):
             found.add(view, replica)
         return found
@@ -66,11 +69,11 @@ class OldReplicas:
         """The jobs and volumes of a guest outlive its configuration."""
         found, view = cls(), ClusterView(api)
         backed_up = [one.source for one in saved.volumes if one.held]
-        for job in view.list_jobs(vmid):
+        for job in view.replication.list_jobs(vmid):
             if job.target == node:
                 continue
-            volumes = view.find_replica_volumes(job.target, vmid)
-            if job.target not in view.online_nodes:
+            volumes = view.replication.find_replica_volumes(job.target, vmid)
+            if job.target not in view.nodes.online:
                 found.add(view, copies.Replica(job, backed_up, "that node is offline", unique=True))
             elif may_replace and set(volumes) <= set(backed_up) and not find_hold(view, job.target, volumes):
                 found.add(view, copies.Replica(job, volumes))
@@ -83,14 +86,14 @@ def failing_jobs(view: ClusterView, vmid: int, saved: Saved, layout: Layout) -> 
     """Warn of volumes that are restored to a storage from which they cannot be replicated."""
     places = {**layout.placed, **layout.moves}
     storages = {slot: places[slot] for slot in copies.replicated(saved) if slot in places}
-    return warn_of_failing_jobs(view, view.list_jobs(vmid), storages)
+    return warn_of_failing_jobs(view, view.replication.list_jobs(vmid), storages)
 
 
 def survivors(api: Api, entry: Entry, local: Collection[str]) -> list[str]:
     """Return where the old data is after a failed restore. C(local): the volumes that are left on the guest's node."""
     places, view = {entry.node: local}, ClusterView(api)
-    for job in view.list_jobs(entry.vmid):
-        places[job.target] = view.find_replica_volumes(job.target, entry.vmid)
+    for job in view.replication.list_jobs(entry.vmid):
+        places[job.target] = view.replication.find_replica_volumes(job.target, entry.vmid)
     return [f"{listed(volumes)} on {node}" for node, volumes in places.items() if volumes]
 
 
@@ -101,8 +104,8 @@ def renew(api: Api, entry: Entry) -> list[str]:
     warnings: list[str] = []
     # after a failover, a replica is the guest's own volume
     view = ClusterView(api)
-    if view.guests.get(str(entry.vmid), entry.guest.on("")).node == entry.node:
-        for job in view.list_job_states(entry.node, entry.vmid):
+    if view.guests.by_vmid.get(str(entry.vmid), entry.guest.on("")).node == entry.node:
+        for job in view.replication.list_job_states(entry.node, entry.vmid):
             warnings += _renew_one(api, entry, job)
     runs.resume(api, entry.paused)
     return warnings

@@ -69,7 +69,7 @@ class Restorer:
         if found.type == "lxc" and self.config(found) is None:
             # without a container, its volumes count as images (list_volumes in PVE/Storage/Plugin.pm)
             view = ClusterView(self.api)
-            unlisted |= {name for name in found.storages if "images" not in generic(view.get_storage(name).content)}
+            unlisted |= {name for name in found.storages if "images" not in generic(view.storages.get(name).content)}
         found.unlisted = sorted(unlisted)
         found.firewall = self.machine.lstat(_firewall(found)) is not None
         return found
@@ -140,10 +140,10 @@ class Restorer:
 
     def claimed_vmids(self) -> set[int]:
         view = ClusterView(self.api)
-        used = {*map(int, view.guests), *self.journal.read().restores}
+        used = {*map(int, view.guests.by_vmid), *self.journal.read().restores}
         # a permission would open the copy and go with it, and HA would start it before it is cut off
         claims = [row["path"] for row in self.api.get("/access/acl")]
-        claims += view.ha_resources
+        claims += view.ha.resources
         used |= {int(found[1]) for one in claims if (found := re.fullmatch(r"(?:/vms/|vm:|ct:)(\d+)", one))}
         return used
 
@@ -214,7 +214,7 @@ class Restorer:
             self._destroy(entry)
         elif verdict == STUB:
             self._remove_stub(entry)
-        elif verdict == NOTHING and entry.mark and str(entry.vmid) not in ClusterView(self.api).guests:
+        elif verdict == NOTHING and entry.mark and str(entry.vmid) not in ClusterView(self.api).guests.by_vmid:
             self._remove_volumes(entry)
         elif verdict == ORIGINAL:
             if self.existing(entry.guest).config.lock == "create" and entry.replaced:
@@ -273,16 +273,16 @@ class Restorer:
         Others than its own storages only matter to a copy, and a damaged pool may hang.
         """
         view, found = ClusterView(self.api), {}
-        for storage in view.read_guest_storages_on(entry.node).values():
+        for storage in view.storages.read_for_guests_on(entry.node).values():
             if storage.is_active and (everywhere or entry.mark or storage.name in entry.storages):
-                volumes = view.list_volumes(entry.node, storage.name, vmid=entry.vmid)
+                volumes = view.storages.list_volumes(entry.node, storage.name, vmid=entry.vmid)
                 found[storage.name] = [
                     one.id for one in volumes if one.vmid == str(entry.vmid) and is_for_guests(one.content)
                 ]
         return found
 
     def _tasks(self, entry: Entry) -> list[Task]:
-        return ClusterView(self.api).list_tasks(entry.node, vmid=entry.vmid)
+        return ClusterView(self.api).tasks.list_all(entry.node, vmid=entry.vmid)
 
 
 def _firewall(entry: Entry) -> str:

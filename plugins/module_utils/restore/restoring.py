@@ -104,8 +104,8 @@ def _free_cloud_init_drive(api: Api, job: Job) -> None:
     """That of a lost guest has the name that the restore needs. Proxmox writes it anew at each start (Cloudinit.pm)."""
     view = ClusterView(api)
     for volume in (volume for volume in job.saved.allocated if volume.cloud_init):
-        for stored in view.list_volumes(job.node, job.layout.placed[volume.slot], vmid=job.vmid):
-            if CLOUD_INIT_VOLUME.search(stored.id) and str(job.vmid) not in view.guests:
+        for stored in view.storages.list_volumes(job.node, job.layout.placed[volume.slot], vmid=job.vmid):
+            if CLOUD_INIT_VOLUME.search(stored.id) and str(job.vmid) not in view.guests.by_vmid:
                 volumes.free(api, job.node, stored.id)
 
 
@@ -113,7 +113,7 @@ def _make_way(restorer: Restorer, job: Job, entry: Entry) -> None:
     """Record the entry, let replication come to rest, and only then shut the guest down."""
     api = restorer.api
     require_reader()
-    entry.paused = [one.id for one in ClusterView(api).list_jobs(job.vmid) if one.enabled]
+    entry.paused = [one.id for one in ClusterView(api).replication.list_jobs(job.vmid) if one.enabled]
     restorer.journal.put(entry)
     try:
         runs.pause(api, entry.paused)
@@ -156,8 +156,8 @@ def _start(module: Any, session: Session, starts: Mapping[int, bool], predicted:
     due = [Start(job.guest, job.saved.config.startup) for job in predicted]
     for vmid in filter(starts.get, starts):
         # the HA manager may have moved it
-        guest = view.guests.get(str(vmid), session.waiting[vmid].guest)
-        config = view.read_settings(guest)
+        guest = view.guests.by_vmid.get(str(vmid), session.waiting[vmid].guest)
+        config = view.guests.read_settings(guest)
         if not config.is_template and not (module.check_mode and restorer.running(guest)):
             work = partial(_start_managed_guest, restorer.api, guest) if guest.ha_state else None
             due.append(Start(replace(guest, name=config.name), config.startup, work=work))

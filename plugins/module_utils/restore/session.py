@@ -68,7 +68,7 @@ def _recover(module: Any, session: Session) -> None:
     restorer, hidden = session.restorer, set()
     view, entries = ClusterView(restorer.api), restorer.journal.read().restores.values()
     for entry in entries:
-        guest = view.guests.get(str(entry.vmid))
+        guest = view.guests.by_vmid.get(str(entry.vmid))
         if guest and guest.kind.type == entry.type and guest.node != entry.node:
             # somebody has moved it, or used the VMID. What the entry knows of tasks and volumes does not hold there.
             entry.node, entry.storages = guest.node, []
@@ -79,14 +79,14 @@ def _recover(module: Any, session: Session) -> None:
                     _note(session, entry, _UNDO)
                 continue
         own = entry.run == Run.current().id and entry.node != restorer.api.client.node
-        if view.is_offline(entry.node) and not entry.restored:
+        if view.nodes.is_offline(entry.node) and not entry.restored:
             module.warn(
                 f"An interrupted restore of the VMID {entry.vmid} has to wait for {entry.node}, which is offline."
             )
         if entry.restored and guest and guest.kind.type == entry.type:
             session.waiting[entry.vmid] = entry
             continue
-        if own or view.is_offline(entry.node):
+        if own or view.nodes.is_offline(entry.node):
             hidden |= {entry.vmid} if entry.mark else set()
             continue
         try:
@@ -109,7 +109,9 @@ def _recover(module: Any, session: Session) -> None:
             _note(session, entry, _ACTIONS[verdict])
         elif entry.paused or (verdict == ORIGINAL and (entry.stopped or entry.replaced)):
             _note(session, entry, _UNDO)
-    session.present = {int(vmid): guest for vmid, guest in view.fresh().guests.items() if int(vmid) not in hidden}
+    session.present = {
+        int(vmid): guest for vmid, guest in view.fresh().guests.by_vmid.items() if int(vmid) not in hidden
+    }
 
 
 def _note(session: Session, entry: Entry, action: str) -> None:

@@ -64,9 +64,9 @@ class Space:
             yield Finding("", f"{node} cannot read the {backup}")
         if saved.type == "lxc":
             yield from self._unfit_for_container(saved, layout)
-        kind, enabled = KINDS[saved.type], self.view.read_guest_storages_on(node)
+        kind, enabled = KINDS[saved.type], self.view.storages.read_for_guests_on(node)
         if not enabled.keys() >= set(layout.storages):
-            enabled = self.view.read_storages_on(node)
+            enabled = self.view.storages.read_on(node)
         for storage in layout.storages:
             status = enabled.get(storage)
             if status is None:
@@ -81,11 +81,11 @@ class Space:
     def _unfit_for_container(self, saved: Saved, layout: Layout) -> Iterator[Finding]:
         for volume in saved.allocated:
             first = layout.placed[volume.slot]
-            able = self.view.get_storage(first).abilities
+            able = self.view.storages.get(first).abilities
             if saved.on("template") and able and not able.base_volumes:
                 yield Finding("", f"the storage {first} cannot hold {volume} of a template", "Map it to another one")
             for storage in sorted({first, layout.moves.get(volume.slot, first)}):
-                if _is_unlimited(volume) and self.view.get_storage(storage).needs_size:
+                if _is_unlimited(volume) and self.view.storages.get(storage).needs_size:
                     problem = f"{volume} has no size limit, which the storage {storage} requires"
                     yield Finding("", problem, "Map it to a ZFS storage or a directory")
 
@@ -97,10 +97,10 @@ class Space:
         """At least and at most. A backup server lists the files of a container, but the whole disks of a VM."""
         slots = {slot for one in (layout.placed, layout.moves) for slot, target in one.items() if target == storage}
         full = sum(one.size for one in saved.allocated if one.slot in slots)
-        able = self.view.get_storage(storage).abilities
+        able = self.view.storages.get(storage).abilities
         if able and able.reserves_for(saved.type):
             return full, full
-        whole, on_server = slots == set(layout.placed), self.view.get_storage(backup.storage).type == "pbs"
+        whole, on_server = slots == set(layout.placed), self.view.storages.get(backup.storage).type == "pbs"
         if whole and on_server and saved.type == "lxc":
             return backup.size, backup.size
         least = backup.size if whole and not on_server else 0

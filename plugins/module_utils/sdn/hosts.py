@@ -22,7 +22,7 @@ def addresses(api: Api, node: str) -> set[str]:
 def refuse_pending(api: Api, done: str = "Nothing was changed.") -> None:
     """Raise InputError unless every node that will reload its network confirms that it has no pending changes."""
     pending = []
-    for node in ClusterView(api).online_nodes:
+    for node in ClusterView(api).nodes.online:
         try:
             interfaces = api.get(f"/nodes/{node}/network")
         except (ApiError, ConnectionLost) as error:

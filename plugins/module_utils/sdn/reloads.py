@@ -23,14 +23,14 @@ def failures(api: Api, upid: str) -> tuple[list[str], list[str]]:
     """Of the nodes that are online, and of the others."""
     _prefix, source, _pid, _pstart, started, *_rest = upid.split(":")
     node, before, found = source, "", {}
-    for line in map(str.strip, ClusterView(api).read_task_log(upid)):
+    for line in map(str.strip, ClusterView(api).tasks.read_log(upid)):
         if match := re.fullmatch(r"(\S+): reloading network config", line):
             node, before = match[1], ""
         elif "failed: exit code" in line:
             found[node] = f"{line} ({before})" if before else line
         else:
             before = line
-    online = set(ClusterView(api).online_nodes)
+    online = set(ClusterView(api).nodes.online)
     for node in sorted(online - set(found)):
         if reason := last_failure(api, node, int(started, 16) - _SKEW):
             found[node] = reason
@@ -40,7 +40,7 @@ def failures(api: Api, upid: str) -> tuple[list[str], list[str]]:
 
 def last_failure(api: Api, node: str, since: int | None = None) -> str | None:
     """Why the newest reload of a node has failed. A token without Sys.Audit does not see these tasks."""
-    tasks = ClusterView(api).list_tasks(node, typefilter="srvreload", since=since)
+    tasks = ClusterView(api).tasks.list_all(node, typefilter="srvreload", since=since)
     reloads = [task for task in tasks if task.subject == "networking"]
     if not reloads:
         return None
@@ -55,7 +55,7 @@ def last_failure(api: Api, node: str, since: int | None = None) -> str | None:
 
 def _logged_failure(api: Api, upid: str) -> str | None:
     """Return a failure after which the task still ends with OK (PVE/Network/SDN/Dhcp.pm and Frr.pm)."""
-    for line in map(str.strip, ClusterView(api).read_task_log(upid)):
+    for line in map(str.strip, ClusterView(api).tasks.read_log(upid)):
         if match := re.match(r"Could not run after_configure for DHCP server (\S+)", line):
             return (
                 f"the DHCP server dnsmasq@{match[1]} did not start. Read its journal, and check that Debian's own"

@@ -220,7 +220,7 @@ class Stage:
             if row.get("type") in ("sdn", "network") and row.get("status") in ("pending", "error")
         }
         late = []
-        for node in ClusterView(self.api).online_nodes:
+        for node in ClusterView(self.api).nodes.online:
             with contextlib.suppress(ApiError, ConnectionLost), self.api.client.limited_to(_NODE_SECONDS):
                 if reloads.last_failure(self.api, node) or (node in suspects and self._pending_on(node)):
                     late.append(node)

@@ -64,7 +64,7 @@ class PowerChange:
 
     def list_guests(self, view: ClusterView, nodes: Iterable[str]) -> list[Guest]:
         return sorted(
-            (guest for node in nodes for guest in view.list_guests_on(node)), key=lambda guest: int(guest.vmid)
+            (guest for node in nodes for guest in view.guests.list_on(node)), key=lambda guest: int(guest.vmid)
         )
 
     def note(self, action: str, guests: Iterable[Guest]) -> None:

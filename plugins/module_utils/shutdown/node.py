@@ -120,7 +120,7 @@ class Node:
         if not (record and record.stopped):
             raise InputError(f"{name}: its cluster has not been stopped.", hint="Run shutdown.yml for that cluster.")
         with contextlib.closing(self.connect()) as api:
-            if running := [one.vmid for one in ClusterView(api).list_guests_on(name) if one.status != "stopped"]:
+            if running := [one.vmid for one in ClusterView(api).guests.list_on(name) if one.status != "stopped"]:
                 hint = "Run shutdown.yml again. Without quorum, shut them down yourself first."
                 raise InputError(f"{name}: guests are running: {listed(running)}.", hint=hint)
 

@@ -40,7 +40,7 @@ class ClusterStart(PowerChange):
 
     def _until_ready(self) -> list[str]:
         def complete() -> tuple[bool, str]:
-            missing = [node for node in self.look().list_absent_members() if node not in self.options.offline]
+            missing = [node for node in self.look().nodes.list_absent_members() if node not in self.options.offline]
             quorate = Record(self.machine).writable
             return quorate and not missing, f"offline: {listed(missing)}" if missing else "no quorum"
 
@@ -54,7 +54,7 @@ class ClusterStart(PowerChange):
             if self.real:
                 raise
             self.module.warn(str(error))
-        return sorted(self.look().addresses)
+        return sorted(self.look().nodes.addresses)
 
     def _undo(self, record: Shutdown, online: Sequence[str]) -> None:
         record.stopped = False
@@ -85,10 +85,10 @@ class ClusterStart(PowerChange):
         for guest in self.list_guests(view, online):
             if guest.vmid in wanted and (guest.status == "stopped" or guest.lock == BACKUP_LOCK):
                 work = partial(power.start, self.api, guest, self.options.patience)
-                starts.append(Start(guest, view.read_config(guest, current=True).startup, work))
+                starts.append(Start(guest, view.guests.read_config(guest, current=True).startup, work))
             wanted.discard(guest.vmid)
         # HA recovers its own guests, and those that are not listed have been removed
-        for guest in view.guests.values() if wanted else ():
+        for guest in view.guests.by_vmid.values() if wanted else ():
             if guest.vmid in wanted and guest.sid not in record.ha:
                 failed[guest.vmid] = f"guest {guest.vmid}: {guest.node} is offline"
         failures = start_in_order(self.api, starts).failures if self.real else {}
@@ -109,7 +109,7 @@ class ClusterStart(PowerChange):
             self.changes.append(wording.item("arm", "HA"))
         view = self.look()
         for sid, state in sorted(record.ha.items()):
-            if view.get_requested_state(sid) == "ignored":
+            if view.ha.get_requested_state(sid) == "ignored":
                 self.set_ha(sid, "stopped" if int(sid.partition(":")[2]) in self.options.skip else state)
         record.ha = {}
         self.save(record)

@@ -45,8 +45,8 @@ _PAUSED = ("paused", "prelaunch", "suspended")
 class Stop(PowerChange):
     def run(self) -> dict[str, Any]:
         attendance, view, record = Attendance(self.machine), self.look(), SHUTDOWN.find(self.machine)
-        online, absent = sorted(view.addresses), view.list_absent_members()
-        judge(self.module, self._confirmation(view.name))
+        online, absent = sorted(view.nodes.addresses), view.nodes.list_absent_members()
+        judge(self.module, self._confirmation(view.datacenter.name))
         if not Record(self.machine).writable:
             if record and record.stopped:
                 # an interrupted run has turned the other nodes off
@@ -132,10 +132,11 @@ class Stop(PowerChange):
             # a hibernated VM stays as it is
             if guest.lock and (is_on or guest.lock != "suspended"):
                 yield Finding("", f"{name} is locked ({guest.lock})", "Wait for its task, or unlock it")
-            elif is_on and is_asked and guest.kind is VM and view.read_status(guest).detail in _PAUSED:
+            elif is_on and is_asked and guest.kind is VM and view.guests.read_status(guest).detail in _PAUSED:
                 yield Finding("", f"{name} is paused, and cannot shut down", f"Resume or hibernate it, or {_FORCE}")
             if is_on and any(
-                nic.mac_address.lower() in lifelines for nic in view.read_config(guest, current=True).nics.values()
+                nic.mac_address.lower() in lifelines
+                for nic in view.guests.read_config(guest, current=True).nics.values()
             ):
                 hint = "Run the playbook on a machine that reaches the nodes without any guest"
                 yield Finding("", f"{name} is the controller, or carries its connection", hint)
@@ -143,12 +144,12 @@ class Stop(PowerChange):
     def _note_running(self, view: ClusterView, online: Sequence[str], record: Shutdown) -> list[Start]:
         running = [guest for guest in self.list_guests(view, online) if guest.status != "stopped"]
         record.guests = sorted({*record.guests, *(int(guest.vmid) for guest in running)})
-        return [Start(guest, view.read_config(guest, current=True).startup) for guest in running]
+        return [Start(guest, view.guests.read_config(guest, current=True).startup) for guest in running]
 
     def _ha(self, view: ClusterView) -> Iterator[Finding]:
         """While HA is disarmed, the manager does not follow the configuration."""
-        for sid, service in view.ha_status.services.items():
-            if service.state in _UNSETTLED and not view.ha_status.is_disarmed:
+        for sid, service in view.ha.status.services.items():
+            if service.state in _UNSETTLED and not view.ha.status.is_disarmed:
                 hint = "Wait for HA, or disable the resource if it has failed"
                 yield Finding("", f"HA resource {sid} is in state {service.state}", hint)
 
@@ -164,7 +165,7 @@ class Stop(PowerChange):
 
     def _release_ha(self, record: Shutdown) -> None:
         """Open watchdogs would reset the last nodes when they lose quorum."""
-        states = {sid: get_text(row, "state") or "started" for sid, row in self.look().ha_resources.items()}
+        states = {sid: get_text(row, "state") or "started" for sid, row in self.look().ha.resources.items()}
         managed = {sid: state for sid, state in states.items() if state not in ("ignored", "disabled")}
         record.ha |= managed
         self.save(record)

@@ -147,7 +147,7 @@ def _unlisted_pools(
     from . import take_back
 
     settled = {*_names("zfs", _rows(api, "zfs")), *(one.name for one in wanted if one.kind == "zfs")}
-    return take_back.unlisted_pools(disks, ClusterView(api).storages.values(), node, settled, named)
+    return take_back.unlisted_pools(disks, ClusterView(api).storages.by_name.values(), node, settled, named)
 
 
 def create(api: Api, disks: Disks, missing: Sequence[FileSystem]) -> None:
@@ -184,7 +184,9 @@ def create(api: Api, disks: Disks, missing: Sequence[FileSystem]) -> None:
 def storages(api: Api | None, wanted: Sequence[FileSystem]) -> Storages:
     """Those of the cluster that have the name of an item. A backup server has none."""
     names = {one.name for one in wanted if one.mounts == NODE_MOUNTS}
-    return {name: one for name, one in ClusterView(api).storages.items() if name in names} if api and names else {}
+    return (
+        {name: one for name, one in ClusterView(api).storages.by_name.items() if name in names} if api and names else {}
+    )
 
 
 def _other_type(wanted: Sequence[FileSystem], known: Storages) -> Iterator[Finding]:

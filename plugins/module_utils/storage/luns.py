@@ -48,7 +48,7 @@ def taken(api: Api, disks: Disks, one: FileSystem, storage: Storage) -> Iterator
     suspects = [disk for disk in disks.all.values() if one.on(disk) and shareable([disk.facts])]
     if not suspects:
         return
-    nodes = storage.nodes or list(ClusterView(api).nodes)
+    nodes = storage.nodes or list(ClusterView(api).nodes.by_name)
     own = _identities(api, api.client.node)
     for node in sorted(set(nodes) - {api.client.node}):
         for disk in suspects:

@@ -95,7 +95,7 @@ class Survey:
 
     def __init__(self, api: Api | None, machine: Machine, devices: Devices, *, early: bool) -> None:
         self.api, self.machine, self.devices, self.early = api, machine, devices, early
-        self.storages = {name: one.settings for name, one in ClusterView(api).storages.items()} if api else {}
+        self.storages = {name: one.settings for name, one in ClusterView(api).storages.by_name.items()} if api else {}
 
     def plan(self, wanted: Sequence[Group]) -> tuple[list[Work], list[Finding]]:
         """The work and the warnings. Raises C(Refused)."""
@@ -150,7 +150,7 @@ class Survey:
         """The storage finds its volume group by name, on each node."""
         if self.api is None:
             return []
-        nodes = ClusterView(self.api).online_nodes
+        nodes = ClusterView(self.api).nodes.online
         groups = {node: self.api.get(f"/nodes/{node}/disks/lvm")["children"] for node in nodes}
         return [node for node, rows in groups.items() if any(row["name"] == vgname for row in rows)]
 

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import TypeVar
 
 from ..api.connection import Api
 from ..guest_config.storages import FreeSpace
@@ -17,7 +16,6 @@ from ..guest_config.values import get_text
 from ..machine.machine import Machine
 
 Row = Mapping[str, object]
-_View = TypeVar("_View", bound="Answers")
 
 
 @dataclass(frozen=True)
@@ -48,17 +46,13 @@ class Planned:
 
 
 class Answers:
-    """An error is not remembered. The methods that begin with C(find) return nothing instead of raising one."""
+    """An error is not remembered."""
 
     def __init__(self, api: Api, machine: Machine | None = None, planned: Planned | None = None) -> None:
         self.api = api
         self.machine = machine or Machine()
         self.planned = planned or Planned()
-        self._answers: dict[str, object] = {}
-
-    def fresh(self: _View) -> _View:
-        """Return a view that asks everything again."""
-        return type(self)(self.api, self.machine, self.planned)
+        self._known: dict[str, object] = {}
 
     @property
     def is_remote(self) -> bool:
@@ -68,27 +62,27 @@ class Answers:
     @cached_property
     def resources(self) -> list[Row]:
         """All nodes, guests and storages. Once they are read, no shorter list is asked for."""
-        return self._read_rows("/cluster/resources")
+        return self.read_rows("/cluster/resources")
 
-    def _read_resources(self, types: Collection[str], path: str, **filters: str) -> list[Row]:
+    def read_resources(self, types: Collection[str], path: str, **filters: str) -> list[Row]:
         if "resources" in vars(self):
             return [row for row in self.resources if row["type"] in types]
-        return self._read_rows(path, **filters)
+        return self.read_rows(path, **filters)
 
-    def _read(self, path: str, **filters: object) -> object:
+    def read(self, path: str, **filters: object) -> object:
         given = {name: value for name, value in filters.items() if value is not None}
         question = f"{path} {given}"
-        if question not in self._answers:
-            self._answers[question] = self.api.get(path, **given)
-        return self._answers[question]
+        if question not in self._known:
+            self._known[question] = self.api.get(path, **given)
+        return self._known[question]
 
-    def _read_row(self, path: str, **filters: object) -> Row:
-        answer = self._read(path, **filters)
+    def read_row(self, path: str, **filters: object) -> Row:
+        answer = self.read(path, **filters)
         return answer if isinstance(answer, Mapping) else {}
 
-    def _read_rows(self, path: str, **filters: object) -> list[Row]:
-        answer = self._read(path, **filters)
+    def read_rows(self, path: str, **filters: object) -> list[Row]:
+        answer = self.read(path, **filters)
         return answer if isinstance(answer, list) else []
 
-    def _read_table(self, path: str, key: str, **filters: object) -> dict[str, Row]:
-        return {get_text(row, key): row for row in self._read_rows(path, **filters)}
+    def read_table(self, path: str, key: str, **filters: object) -> dict[str, Row]:
+        return {get_text(row, key): row for row in self.read_rows(path, **filters)}

@@ -26,7 +26,7 @@ def _names(job: Row, guest: Guest) -> bool:
 
 
 def _saves(view: ClusterView, job: Row, guest: Guest, node: str) -> bool:
-    storage = view.storages.get(get_text(job, "storage"))
+    storage = view.storages.by_name.get(get_text(job, "storage"))
     if get_text(job, "node") not in ("", node) or (storage and not storage.is_defined_for(node)):
         return False
     if job.get("pool"):

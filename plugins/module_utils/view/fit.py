@@ -56,7 +56,7 @@ class Obstacle:
 
 def list_obstacles(view: ClusterView, needs: Needs, node: str, ignored: Collection[str] = ()) -> list[Obstacle]:
     """C(ignored): kinds that do not matter to the caller, or that it has from Proxmox."""
-    if view.is_offline(node):
+    if view.nodes.is_offline(node):
         return [Obstacle(f"{node} is offline", kind="offline")]
     obstacles = []
     for kind, check in CHECKS.items():
@@ -93,8 +93,8 @@ def take_space(view: ClusterView, needs: Needs, node: str) -> None:
     """Count a guest as placed, so that the next one of the run finds less room."""
     for name, sizes in needs.space.items():
         with contextlib.suppress(ApiError, KeyError):
-            for space, size in zip(view.taken_space, sizes, strict=True):
-                space.take(view.read_guest_storages_on(node)[name], size)
+            for space, size in zip(view.storages.taken_space, sizes, strict=True):
+                space.take(view.storages.read_for_guests_on(node)[name], size)
 
 
 def _check_maintenance(view: ClusterView, _needs: Needs, node: str) -> Iterator[Obstacle]:
@@ -104,14 +104,16 @@ def _check_maintenance(view: ClusterView, _needs: Needs, node: str) -> Iterator[
 
 def _check_storages(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
     for name in sorted(needs.storages):
-        storage = view.get_settled_storage(name)
+        storage = view.storages.get_settled(name)
         if storage.is_disabled:
             yield Obstacle(f"storage {name} is disabled", name=name)
         elif not storage.is_defined_for(node):
             yield Obstacle(f"storage {name} is not available on {node}", name=name)
         elif name in view.planned.storages:
             continue
-        elif view.is_only_elsewhere(node, name) or _lacks(view, needs, node, partial(view.has_storage, name=name)):
+        elif view.storages.is_only_elsewhere(node, name) or _lacks(
+            view, needs, node, partial(view.storages.is_usable, name=name)
+        ):
             gets_volumes = storage.is_local or all(disk.storage != name for disk in needs.disks)
             text = f"storage {name} is not active on {node}"
             yield Obstacle(text, INACTIVE_HINT, needs.starts or gets_volumes, name=name)
@@ -120,12 +122,12 @@ def _check_storages(view: ClusterView, needs: Needs, node: str) -> Iterator[Obst
 def _check_space(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
     """A full thin pool also stops the guests that were there before."""
     for name, (least, most) in needs.space.items():
-        storage = view.read_guest_storages_on(node).get(name)
+        storage = view.storages.read_for_guests_on(node).get(name)
         if not (storage and storage.is_active and storage.total):
             continue
         most_left, least_left = (
-            view.taken_space[0].count_free_bytes(storage),
-            view.taken_space[1].count_free_bytes(storage),
+            view.storages.taken_space[0].count_free_bytes(storage),
+            view.storages.taken_space[1].count_free_bytes(storage),
         )
         place, hint = f"on the storage {name} of {node}", "Free some space, or map the storage to another one"
         if least > most_left:
@@ -143,7 +145,7 @@ def _check_space(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacl
 def _lacks(view: ClusterView, needs: Needs, node: str, has_it: Callable[[str], bool]) -> bool:
     """The API hides things from tokens, and knows no bridges in included files. It then misses them on the present node, too."""
     home = needs.guest.node
-    if needs.is_down or not view.is_online(home):
+    if needs.is_down or not view.nodes.is_online(home):
         return not has_it(node)
     if home == node:
         return needs.guest.status != "running" and not has_it(node)
@@ -157,11 +159,11 @@ def _has_bridge(view: ClusterView, bridge: str, node: str) -> bool:
         return node in (view.planned.vnets[bridge] or [node])
     if node in view.planned.joining:
         # it keeps what its installer has created, and gets the VNets
-        members = view.read_bridges(view.api.client.node)
+        members = view.nodes.read_bridges(view.api.client.node)
         if node in view.planned.links:
             return bridge in view.planned.links[node] or members.get(bridge, {}).get("type") == "vnet"
         return bridge in members and not any(bridge in declared for declared in view.planned.interfaces.values())
-    return bridge in view.read_bridges(node)
+    return bridge in view.nodes.read_bridges(node)
 
 
 def lacking_bridge(node: str, bridge: str) -> Obstacle:
@@ -182,8 +184,8 @@ def check_vlans(needs: Needs, node: str, interfaces: Mapping[str, Row]) -> Itera
 
 def _read_vlan_interfaces(view: ClusterView, needs: Needs, node: str) -> Mapping[str, Row]:
     interfaces = view.planned.interfaces.get(node, {})
-    if view.is_online(node) and any(nic.uses_vlans and nic.bridge not in interfaces for nic in needs.nics):
-        return {**view.read_interfaces(node), **interfaces}
+    if view.nodes.is_online(node) and any(nic.uses_vlans and nic.bridge not in interfaces for nic in needs.nics):
+        return {**view.nodes.read_interfaces(node), **interfaces}
     return interfaces
 
 
@@ -211,7 +213,7 @@ def _check_vlans(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacl
 
 def _has_mapping(view: ClusterView, device: Passthrough, node: str) -> bool:
     is_planned = f"{device.mapping_type}:{device.mapping}" in view.planned.mappings
-    return is_planned or device.mapping in view.list_mappings(node, device.mapping_type)
+    return is_planned or device.mapping in view.nodes.list_mappings(node, device.mapping_type)
 
 
 def _check_mappings(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
@@ -222,17 +224,17 @@ def _check_mappings(view: ClusterView, needs: Needs, node: str) -> Iterator[Obst
 
 def _check_devices(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
     """It is never certain, because the card may be back before the guest starts (parse_hostpci in PVE/QemuServer/PCI.pm)."""
-    if not view.is_online(node):
+    if not view.nodes.is_online(node):
         return
     for device in needs.devices:
         is_planned = f"{device.mapping_type}:{device.mapping}" in view.planned.mappings
-        reasons = view.check_mappings(node, device.mapping_type) if device.mapping and not is_planned else {}
+        reasons = view.nodes.check_mappings(node, device.mapping_type) if device.mapping and not is_planned else {}
         if reason := reasons.get(device.mapping):
             text = f"the mapping {device.mapping} does not match {node}, so the guest cannot start there: {reason}"
             yield Obstacle(text, "Correct the node's entry in the mapping", is_certain=False)
         # on another node, any such address is an obstacle
         for address in device.pci_addresses if needs.guest.node in ("", node) else ():
-            if not has_pci_address(view.read_pci_devices(node), address):
+            if not has_pci_address(view.nodes.read_pci_devices(node), address):
                 text = f"{node} has no PCI device {address}, so the guest cannot start there"
                 yield Obstacle(text, f"Correct {device.slot}, or put the card back", is_certain=False)
 
@@ -246,14 +248,14 @@ def _check_paths(_view: ClusterView, needs: Needs, node: str) -> Iterator[Obstac
 
 def _has_snippet(view: ClusterView, volume: str, node: str) -> bool:
     """Proxmox also reads a snippet from a storage without that content type, but does not list it."""
-    storage = view.get_settled_storage(find_storage(volume))
+    storage = view.storages.get_settled(find_storage(volume))
     is_planned = f"{storage.name} {volume.rpartition('/')[2]}" in view.planned.snippets
-    is_listed = "snippets" in view.get_storage(storage.name).content and storage.name not in view.planned.storages
+    is_listed = "snippets" in view.storages.get(storage.name).content and storage.name not in view.planned.storages
     if is_planned or not is_listed or node in view.planned.joining:
         return True
     if not storage.is_enabled_on(node):
         return False
-    stored = [snippet.id for snippet in view.list_volumes(node, storage.name, "snippets")]
+    stored = [snippet.id for snippet in view.storages.list_volumes(node, storage.name, "snippets")]
     return volume in stored or not (stored or view.api.sees_all)
 
 
@@ -268,8 +270,13 @@ def _check_snippets(view: ClusterView, needs: Needs, node: str) -> Iterator[Obst
 def _check_cpu(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
     """A running VM may crash when an instruction that it has used so far is gone (qm.adoc, "CPU Type")."""
     cpu_type = split_keys(needs.cpu, "cputype").get("cputype")
-    if needs.is_live and cpu_type in ("host", "max") and view.is_online(needs.guest.node) and view.is_online(node):
-        old, new = view.read_cpu_model(needs.guest.node), view.read_cpu_model(node)
+    if (
+        needs.is_live
+        and cpu_type in ("host", "max")
+        and view.nodes.is_online(needs.guest.node)
+        and view.nodes.is_online(node)
+    ):
+        old, new = view.nodes.read_cpu_model(needs.guest.node), view.nodes.read_cpu_model(node)
         if old != new:
             text = f"{node} has another CPU than {needs.guest.node} ({new}), so a running VM with cpu: {cpu_type} may crash there"
             yield Obstacle(text, "Choose a CPU type that both have, or shut it down first")
@@ -277,12 +284,12 @@ def _check_cpu(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]
 
 def _check_memory(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
     """The limit of a container reserves nothing, and a VM may get by with a balloon or with swap."""
-    if needs.guest.kind is VM and 0 < view.nodes.get(node, Node(node)).memory < needs.memory:
+    if needs.guest.kind is VM and 0 < view.nodes.by_name.get(node, Node(node)).memory < needs.memory:
         yield Obstacle(f"{node} lacks the memory", is_certain=False)
 
 
 def _check_ha_rules(view: ClusterView, needs: Needs, node: str) -> Iterator[Obstacle]:
-    if needs.guest.ha_state and (rule := view.find_forbidding_rule(needs.guest.sid, node)):
+    if needs.guest.ha_state and (rule := view.ha.find_forbidding_rule(needs.guest.sid, node)):
         yield Obstacle(f"{rule} does not allow {node}")
 
 
@@ -298,16 +305,16 @@ def check_newer_data(view: ClusterView, needs: Needs, node: str) -> Iterator[Obs
     guest = needs.guest
     if guest.node in ("", node):
         return
-    affected, refusal = view.losses.guests.get(guest.vmid), f"{guest.title} cannot migrate to {node}"
-    if node in view.list_keeping_nodes(guest.vmid):
+    affected, refusal = view.replication.losses.guests.get(guest.vmid), f"{guest.title} cannot migrate to {node}"
+    if node in view.replication.list_keeping_nodes(guest.vmid):
         yield Obstacle(f"{refusal}, where a recovery keeps its old volumes, which may be newer", advise_finishing(node))
     elif affected and affected.jobs:
-        for job in view.list_job_states(guest.node, guest.vmid):
+        for job in view.replication.list_job_states(guest.node, guest.vmid):
             if job.target == node and job.id in affected.jobs:
                 yield Obstacle(
                     f"{refusal}, because a recovery has paused its job {job.id}", advise_finishing(affected.origin)
                 )
-    elif view.is_remote and view.looks_held(guest, node):
+    elif view.is_remote and view.replication.looks_held(guest, node):
         text = f"{refusal}: its disabled replication job would overwrite volumes there that it has not written"
         yield Obstacle(text, advise_finishing(node))
 

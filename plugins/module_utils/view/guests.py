@@ -6,7 +6,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import copy
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from functools import cache, cached_property
 
@@ -14,9 +15,9 @@ from ..core.errors import ApiError, ProxmoxError
 from ..guest_config.config import GuestConfig, Section
 from ..guest_config.guest import BACKUP_LOCK, CONTAINER, KINDS, VM, Guest, GuestKind
 from ..guest_config.values import get_number, get_switch, get_table, get_text
-from .answers import Row
+from .answers import Answers, Row
 from .ha import QUEUED
-from .storages import StorageView
+from .nodes import Nodes
 
 
 @dataclass(frozen=True)
@@ -59,24 +60,33 @@ class GuestStatus:
         return self.detail
 
 
-class GuestView(StorageView):
+class Guests:
+    def __init__(self, answers: Answers) -> None:
+        self._answers = answers
+        self._files: dict[str, str | None] = {}
+
     @cached_property
-    def guests(self) -> dict[str, Guest]:
+    def by_vmid(self) -> dict[str, Guest]:
         """By VMID, in ascending order."""
-        rows = self._read_resources(KINDS, "/cluster/resources", type="vm")
+        rows = self._answers.read_resources(KINDS, "/cluster/resources", type="vm")
         return {guest.vmid: guest for guest in sorted(map(Guest.from_row, rows), key=lambda guest: int(guest.vmid))}
 
-    def list_guests_on(self, node: str, kinds: Iterable[GuestKind] = (VM, CONTAINER), **filters: int) -> list[Guest]:
+    def without(self, vmids: Collection[str]) -> Guests:
+        guests = copy.copy(self)
+        guests.by_vmid = {vmid: guest for vmid, guest in self.by_vmid.items() if vmid not in vmids}
+        return guests
+
+    def list_on(self, node: str, kinds: Iterable[GuestKind] = (VM, CONTAINER), **filters: int) -> list[Guest]:
         """Ask the node itself, because the list of the cluster is some seconds old."""
         guests = []
         for kind in kinds:
-            for row in self._read_rows(f"/nodes/{node}/{kind.type}", **filters):
+            for row in self._answers.read_rows(f"/nodes/{node}/{kind.type}", **filters):
                 guests.append(Guest.from_row({**row, "node": node, "type": kind.type}))
         return guests
 
     def list_running_on(self, node: str, kinds: Iterable[GuestKind] = (VM, CONTAINER)) -> list[Guest]:
         running = []
-        for guest in self.list_guests_on(node, kinds):
+        for guest in self.list_on(node, kinds):
             if guest.status == "stopped" or guest.is_template:
                 continue
             if (guest.kind, guest.lock) != (VM, BACKUP_LOCK) or self.read_status(guest).is_running:
@@ -84,11 +94,11 @@ class GuestView(StorageView):
         return running
 
     def read_status(self, guest: Guest) -> GuestStatus:
-        return GuestStatus.from_row(self._read_row(f"{guest.path}/status/current"))
+        return GuestStatus.from_row(self._answers.read_row(f"{guest.path}/status/current"))
 
     def read_config(self, guest: Guest, *, current: bool | None = None, snapshot: str | None = None) -> Section:
         """By default, the pending changes count as made."""
-        return Section.from_answer(self._read_row(f"{guest.path}/config", current=current, snapshot=snapshot))
+        return Section.from_answer(self._answers.read_row(f"{guest.path}/config", current=current, snapshot=snapshot))
 
     def find_config(self, guest: Guest) -> Section | None:
         """Return None for a guest that has been moved or removed since it was listed."""
@@ -98,24 +108,24 @@ class GuestView(StorageView):
             return None
 
     def read_whole_config(self, guest: Guest) -> GuestConfig:
-        return GuestConfig.from_pending_rows(self._read_rows(f"{guest.path}/pending"))
+        return GuestConfig.from_pending_rows(self._answers.read_rows(f"{guest.path}/pending"))
 
     def list_snapshots(self, guest: Guest) -> list[str]:
         return sorted(self.read_snapshot_times(guest))
 
     def read_snapshot_times(self, guest: Guest) -> dict[str, int]:
-        rows = self._read_table(f"{guest.path}/snapshot", "name")
+        rows = self._answers.read_table(f"{guest.path}/snapshot", "name")
         return {name: get_number(row, "snaptime") or 0 for name, row in rows.items() if name != "current"}
 
     def has_feature(self, guest: Guest, feature: str) -> bool:
-        return bool(self._read_row(f"{guest.path}/feature", feature=feature).get("hasFeature"))
+        return bool(self._answers.read_row(f"{guest.path}/feature", feature=feature).get("hasFeature"))
 
     def read_file(self, guest: Guest) -> str:
         """This takes no call, and also works for an offline node. It is empty if the guest has left since it was listed."""
         # a remote run may be on a node of another cluster
-        if guest.config_file not in self._answers and not self.is_remote:
-            self._answers[guest.config_file] = self.machine.read(guest.config_file)
-        return str(self._answers.get(guest.config_file) or "")
+        if guest.config_file not in self._files and not self._answers.is_remote:
+            self._files[guest.config_file] = self._answers.machine.read(guest.config_file)
+        return self._files.get(guest.config_file) or ""
 
     def read_config_file(self, guest: Guest) -> GuestConfig:
         return _parse_file(self.read_file(guest))
@@ -132,13 +142,13 @@ def describe_offline_guest(guest: Guest) -> str:
     return f"{guest.kind.noun} {guest.vmid} is on the node {guest.node}, which is offline"
 
 
-def describe_offline_guests(view: GuestView, guests: Iterable[Guest]) -> list[str]:
+def describe_offline_guests(nodes: Nodes, guests: Iterable[Guest]) -> list[str]:
     """Their own status does not tell: pmxcfs keeps the last one for five minutes (status.c)."""
-    return [describe_offline_guest(guest) for guest in guests if view.is_offline(guest.node)]
+    return [describe_offline_guest(guest) for guest in guests if nodes.is_offline(guest.node)]
 
 
-def require_online(view: GuestView, guests: Iterable[Guest]) -> None:
-    if problems := describe_offline_guests(view, guests):
+def require_online(nodes: Nodes, guests: Iterable[Guest]) -> None:
+    if problems := describe_offline_guests(nodes, guests):
         raise ProxmoxError(
             f"{'; '.join(problems)}. Nothing was changed.", hint="Start the node, or leave its guests out."
         )

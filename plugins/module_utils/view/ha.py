@@ -14,8 +14,9 @@ from functools import cached_property, partial
 from ..core.errors import ApiError
 from ..definitions.kinds import split_list
 from ..guest_config.values import get_switch, get_table, get_text
-from .answers import Row
-from .nodes import NodeView
+from .answers import Answers, Row
+from .datacenter import Datacenter
+from .nodes import Nodes
 
 MOVING = ("migrate", "relocate", "request_start_balance")
 UNSETTLED = (*MOVING, "request_start", "request_stop")
@@ -112,41 +113,48 @@ class Rule:
         return set(online)
 
 
-class HaView(NodeView):
-    @cached_property
-    def ha_resources(self) -> dict[str, Row]:
-        return self._read_table(HA_RESOURCES, "sid")
+class Ha:
+    def __init__(self, answers: Answers, nodes: Nodes, datacenter: Datacenter) -> None:
+        self._answers = answers
+        self._nodes = nodes
+        self._datacenter = datacenter
 
     @cached_property
-    def ha_groups(self) -> dict[str, Row]:
+    def resources(self) -> dict[str, Row]:
+        return self._answers.read_table(HA_RESOURCES, "sid")
+
+    @cached_property
+    def groups(self) -> dict[str, Row]:
         """Until all nodes have Proxmox VE 9, if any resource has one."""
-        if any(row.get("group") for row in self.ha_resources.values()):
-            return self._read_table("/cluster/ha/groups", "group")
+        if any(row.get("group") for row in self.resources.values()):
+            return self._answers.read_table("/cluster/ha/groups", "group")
         return {}
 
     @cached_property
-    def ha_rules(self) -> list[Rule]:
+    def rules(self) -> list[Rule]:
         """Those in force, or the groups in their place. The manager drops rules with errors."""
         rules = []
-        for name, group in self.ha_groups.items():
-            row = {**group, "resources": ",".join(self.list_ha_group(name)), "strict": group.get("restricted")}
+        for name, group in self.groups.items():
+            row = {**group, "resources": ",".join(self.list_group(name)), "strict": group.get("restricted")}
             rules.append(Rule.read(f"the HA group {name}", row))
-        if rules or self.api.client.version[0] < 9:
+        if rules or self._answers.api.client.version[0] < 9:
             return rules
-        for name, rule in self._read_table("/cluster/ha/rules", "rule").items():
+        for name, rule in self._answers.read_table("/cluster/ha/rules", "rule").items():
             is_known = rule["type"] in ("node-affinity", "resource-affinity")
             if is_known and not rule.get("errors") and not get_switch(rule, "disable"):
                 rules.append(Rule.read(f"the HA rule {name}", rule))
         return rules
 
     @cached_property
-    def ha_status(self) -> HaStatus:
-        return HaStatus.from_row(get_table(self._read_row("/cluster/ha/status/manager_status"), "manager_status"))
+    def status(self) -> HaStatus:
+        return HaStatus.from_row(
+            get_table(self._answers.read_row("/cluster/ha/status/manager_status"), "manager_status")
+        )
 
-    def find_ha_status(self) -> HaStatus | None:
+    def find_status(self) -> HaStatus | None:
         """Return None for a token without Sys.Audit, which one that manages guests does not need."""
         try:
-            return self.ha_status
+            return self.status
         except ApiError as error:
             if error.status != 403:
                 raise
@@ -155,25 +163,25 @@ class HaView(NodeView):
     @property
     def rebalances_on_start(self) -> bool:
         """Whether HA migrates a guest before it starts it, whatever its failback."""
-        return bool(get_switch(self.read_option("crs"), "ha-rebalance-on-start"))
+        return bool(get_switch(self._datacenter.read_option("crs"), "ha-rebalance-on-start"))
 
-    def list_ha_group(self, group: str) -> list[str]:
-        return [sid for sid, row in self.ha_resources.items() if row.get("group") == group]
+    def list_group(self, group: str) -> list[str]:
+        return [sid for sid, row in self.resources.items() if row.get("group") == group]
 
-    def get_ha_group(self, sid: str) -> Row:
-        return self.ha_groups.get(get_text(self.ha_resources.get(sid, {}), "group"), {})
+    def get_group(self, sid: str) -> Row:
+        return self.groups.get(get_text(self.resources.get(sid, {}), "group"), {})
 
     def get_requested_state(self, sid: str) -> str:
         """Return what HA is to do with a guest, or nothing if it is no HA resource."""
-        if sid not in self.ha_resources:
+        if sid not in self.resources:
             return ""
-        return get_text(self.ha_resources[sid], "state").replace("enabled", "started") or "started"
+        return get_text(self.resources[sid], "state").replace("enabled", "started") or "started"
 
     def list_kept_together(self, sid: str) -> set[str]:
         """Return a guest and those that rules keep with it. They share their other rules."""
         found = [sid]
         for current in found:
-            for rule in self.ha_rules:
+            for rule in self.rules:
                 if current in rule.guests and not (rule.nodes or rule.negative):
                     found += rule.guests.difference(found)
         return set(found)
@@ -181,7 +189,7 @@ class HaView(NodeView):
     def find_pin(self, sid: str) -> Rule | None:
         """Return the automatic pin of a guest, or that of a guest with which it is kept together."""
         try:
-            if sid not in self.ha_resources:
+            if sid not in self.resources:
                 return None
             bundle = self.list_kept_together(sid)
         except ApiError as error:
@@ -189,7 +197,7 @@ class HaView(NodeView):
             if error.status != 403:
                 raise
             return None
-        for rule in self.ha_rules:
+        for rule in self.rules:
             if rule.is_pin and rule.guests & bundle:
                 return rule
         return None
@@ -200,7 +208,7 @@ class HaView(NodeView):
         Proxmox VE 8 accepts such a migration (select_service_node in PVE/HA/Manager.pm).
         """
         try:
-            group = self.get_ha_group(sid)
+            group = self.get_group(sid)
         except ApiError as error:
             if error.status != 403:
                 raise
@@ -208,8 +216,8 @@ class HaView(NodeView):
         if not group or self.get_requested_state(sid) != "started":
             return ""
         has_failback = not get_switch(group, "nofailback")
-        available = set(self.online_nodes) - self.ha_status.in_maintenance
-        for rule in self.ha_rules:
+        available = set(self._nodes.online) - self.status.in_maintenance
+        for rule in self.rules:
             if sid in rule.guests and not rule.is_pin and node not in rule.best(available if has_failback else [node]):
                 return rule.title
         return ""
@@ -217,7 +225,7 @@ class HaView(NodeView):
     def find_forbidding_rule(self, sid: str, node: str) -> str:
         """Return the title of the strict rule by which HA would move a guest away from a node. A pin follows its guest."""
         if self.get_requested_state(sid) in ("started", "stopped"):
-            for rule in self.ha_rules:
+            for rule in self.rules:
                 if rule.nodes and sid in rule.guests and not rule.is_pin and not rule.best([node]):
                     return rule.title
         return ""

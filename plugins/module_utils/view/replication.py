@@ -21,8 +21,10 @@ from ..guest_config.guest import Guest
 from ..guest_config.values import get_number, get_switch, get_text
 from ..guest_config.volume_id import VolumeId
 from ..lease.losses import LOSSES, State
-from .answers import Row
-from .guests import GuestView
+from .answers import Answers, Row
+from .guests import Guests
+from .nodes import Nodes
+from .storages import Storages
 
 JOBS = "/cluster/replication"
 
@@ -70,10 +72,16 @@ def guest_of(job: str) -> str:
     return job.partition("-")[0]
 
 
-class ReplicationView(GuestView):
+class Replication:
+    def __init__(self, answers: Answers, nodes: Nodes, storages: Storages, guests: Guests) -> None:
+        self._answers = answers
+        self._nodes = nodes
+        self._storages = storages
+        self._guests = guests
+
     @cached_property
     def jobs(self) -> list[Job]:
-        return list(map(Job.of, self._read_rows(JOBS)))
+        return list(map(Job.of, self._answers.read_rows(JOBS)))
 
     def list_jobs(self, vmid: int | str) -> list[Job]:
         """Return the jobs of a VMID without their state. The guest need not exist."""
@@ -81,7 +89,7 @@ class ReplicationView(GuestView):
 
     def list_jobs_on(self, node: str) -> list[Job]:
         """Return the jobs of a node's guests with their state. Reading that takes a lock of the cluster."""
-        return list(map(Job.of, self._read_rows(f"/nodes/{node}/replication")))
+        return list(map(Job.of, self._answers.read_rows(f"/nodes/{node}/replication")))
 
     def list_job_states(self, node: str, vmid: int | str) -> list[Job]:
         if not self.list_jobs(vmid):
@@ -93,22 +101,22 @@ class ReplicationView(GuestView):
 
     def predict_target(self, job: Job) -> str:
         """Return the node to which the scheduler will replicate."""
-        guest = self.guests.get(str(job.vmid))
+        guest = self._guests.by_vmid.get(str(job.vmid))
         if job.source and guest and guest.node == job.target:
             return job.source
         return job.target
 
     def can_hold_replicas(self, node: str, name: str) -> bool:
-        storage = self.get_storage(name)
+        storage = self._storages.get(name)
         return storage_types.replicates(storage.settings) and storage.is_enabled_on(node)
 
     def find_replicas(self, node: str, vmid: int | str) -> dict[str, set[str]]:
         """Return by storage the IDs of a guest's ZFS volumes. A storage that cannot be listed is left out."""
         found = {}
-        for name in sorted(self.storages):
-            if self.is_online(node) and self.can_hold_replicas(node, name):
+        for name in sorted(self._storages.by_name):
+            if self._nodes.is_online(node) and self.can_hold_replicas(node, name):
                 with contextlib.suppress(ApiError, ConnectionLost):
-                    found[name] = {volume.id for volume in self.list_volumes(node, name, vmid=vmid)}
+                    found[name] = {volume.id for volume in self._storages.list_volumes(node, name, vmid=vmid)}
         return found
 
     def find_replica_volumes(self, node: str, vmid: int | str) -> list[str]:
@@ -117,9 +125,9 @@ class ReplicationView(GuestView):
     @cached_property
     def losses(self) -> State:
         """The record of unfinished recoveries, which a remote run cannot read."""
-        if self.is_remote:
+        if self._answers.is_remote:
             return State()
-        return LOSSES.read(self.machine)
+        return LOSSES.read(self._answers.machine)
 
     def list_keeping_nodes(self, vmid: str) -> list[str]:
         """Return the nodes on which a recovery keeps old volumes of a guest under their live names."""
@@ -127,7 +135,7 @@ class ReplicationView(GuestView):
         if not (affected and affected.outdated):
             return []
         nodes = set(affected.outdated)
-        if vmid in self.guests and self.guests[vmid].node in nodes:
+        if vmid in self._guests.by_vmid and self._guests.by_vmid[vmid].node in nodes:
             # HA may have put the guest back on its old volumes. The targets then have all that it wrote since.
             nodes.update(map(self.predict_target, self.list_jobs(vmid)))
         return sorted(nodes)
@@ -137,8 +145,8 @@ class ReplicationView(GuestView):
         parsed = VolumeId.parse(volume)
         if not parsed or node not in self.list_keeping_nodes(parsed.owner) or CLOUD_INIT_VOLUME.search(volume):
             return False
-        guest = self.guests.get(parsed.owner)
-        return not (guest and guest.node == node) and not self.get_storage(parsed.storage).is_shared
+        guest = self._guests.by_vmid.get(parsed.owner)
+        return not (guest and guest.node == node) and not self._storages.get(parsed.storage).is_shared
 
     def list_held_nodes(self, vmid: str) -> list[str]:
         """Return the nodes to which HA must not move a guest, because a recovery keeps its old volumes there.

@@ -15,22 +15,27 @@ from ..guest_config.devices import find_storage
 from ..guest_config.storages import FreeSpace, NodeStorage, Storage, StoredVolume
 from ..guest_config.values import get_text
 from ..guest_config.volume_id import VolumeId, name_of
-from .nodes import NodeView
+from .answers import Answers
+from .nodes import Nodes
 
 # Where a volume is in the storage's list of contents
 _FILE_CONTENT = re.compile(r"[^:]+:(vztmpl|iso|import)/")
 
 
-class StorageView(NodeView):
-    @cached_property
-    def storages(self) -> dict[str, Storage]:
-        return {name: Storage(name, row) for name, row in self._read_table("/storage", "storage").items()}
+class Storages:
+    def __init__(self, answers: Answers, nodes: Nodes) -> None:
+        self._answers = answers
+        self._nodes = nodes
 
     @cached_property
-    def listed_storages(self) -> dict[tuple[str, str], NodeStorage]:
+    def by_name(self) -> dict[str, Storage]:
+        return {name: Storage(name, row) for name, row in self._answers.read_table("/storage", "storage").items()}
+
+    @cached_property
+    def listed(self) -> dict[tuple[str, str], NodeStorage]:
         """By node and name, as pvestatd has last reported them."""
         storages = {}
-        for row in self.resources:
+        for row in self._answers.resources:
             if row["type"] == "storage":
                 storages[get_text(row, "node"), get_text(row, "storage")] = NodeStorage.from_resource(row)
         return storages
@@ -38,56 +43,60 @@ class StorageView(NodeView):
     @cached_property
     def taken_space(self) -> tuple[FreeSpace, FreeSpace]:
         """What the guests that this run has placed so far take at least, and at most."""
-        return self.planned.taken_space or (FreeSpace(), FreeSpace())
+        return self._answers.planned.taken_space or (FreeSpace(), FreeSpace())
 
-    def get_storage(self, name: str) -> Storage:
-        return self.storages.get(name) or Storage(name)
+    def get(self, name: str) -> Storage:
+        return self.by_name.get(name) or Storage(name)
 
-    def list_ceph_storages(self, *types: str) -> list[Storage]:
+    def list_of_ceph(self, *types: str) -> list[Storage]:
         """Return those of the cluster's own Ceph. The others name their monitors."""
-        return [one for one in self.storages.values() if one.type in types and not one.settings.get("monhost")]
+        return [one for one in self.by_name.values() if one.type in types and not one.settings.get("monhost")]
 
-    def get_settled_storage(self, name: str) -> Storage:
+    def get_settled(self, name: str) -> Storage:
         """Return a storage as the earlier modules of the same run leave it."""
-        if name in self.planned.storages:
-            return Storage(name, self.planned.storages[name])
-        return self.get_storage(name)
+        if name in self._answers.planned.storages:
+            return Storage(name, self._answers.planned.storages[name])
+        return self.get(name)
 
-    def read_storages_on(self, node: str, content: str | None = None) -> dict[str, NodeStorage]:
+    def read_on(self, node: str, content: str | None = None) -> dict[str, NodeStorage]:
         """Return the storages that are enabled on a node."""
-        rows = self._read_table(f"/nodes/{node}/storage", "storage", enabled=True, content=content)
+        rows = self._answers.read_table(f"/nodes/{node}/storage", "storage", enabled=True, content=content)
         return {name: NodeStorage.from_status(node, row) for name, row in rows.items()}
 
-    def read_guest_storages_on(self, node: str) -> dict[str, NodeStorage]:
+    def read_for_guests_on(self, node: str) -> dict[str, NodeStorage]:
         """Return those that can hold volumes. Proxmox then leaves out a CephFS, which hangs while its Ceph is down."""
         # newer releases have further types, which older ones would refuse
         types: set[str] = set()
-        for storage in self.storages.values():
+        for storage in self.by_name.values():
             types.update(filter(content_types.is_for_guests, storage.content))
-        return self.read_storages_on(node, ",".join(sorted(types)) or "images")
+        return self.read_on(node, ",".join(sorted(types)) or "images")
 
     def is_inactive(self, node: str, name: str) -> bool:
         """A node that has joined inherits all definitions, also without their disks. It is only asked in case of doubt."""
-        listed = self.listed_storages.get((node, name))
-        if not (listed and listed.is_in_doubt) or self.is_offline(node) or name in self.planned.storages:
+        listed = self.listed.get((node, name))
+        if (
+            not (listed and listed.is_in_doubt)
+            or self._nodes.is_offline(node)
+            or name in self._answers.planned.storages
+        ):
             return False
         return self.reports_inactive(node, name)
 
     def reports_inactive(self, node: str, name: str) -> bool:
         """Without an answer, the storage counts as active, and its use shows the error."""
         try:
-            storage = self.read_guest_storages_on(node).get(name) or self.read_storages_on(node).get(name)
+            storage = self.read_for_guests_on(node).get(name) or self.read_on(node).get(name)
         except ApiError:
             return False
         return storage is not None and not storage.is_active
 
-    def has_storage(self, node: str, name: str) -> bool:
-        return self.get_storage(name).is_enabled_on(node) and not self.is_inactive(node, name)
+    def is_usable(self, node: str, name: str) -> bool:
+        return self.get(name).is_enabled_on(node) and not self.is_inactive(node, name)
 
     def list_nodes_with(self, storage: str) -> list[str]:
         nodes = []
-        for node, name in sorted(self.listed_storages):
-            if name == storage and not self.is_offline(node) and not self.is_inactive(node, storage):
+        for node, name in sorted(self.listed):
+            if name == storage and not self._nodes.is_offline(node) and not self.is_inactive(node, storage):
                 nodes.append(node)
         return nodes
 
@@ -98,7 +107,7 @@ class StorageView(NodeView):
     def list_volumes(
         self, node: str, storage: str, content: str | None = None, vmid: int | str | None = None
     ) -> list[StoredVolume]:
-        rows = self._read_rows(f"/nodes/{node}/storage/{storage}/content", content=content, vmid=vmid)
+        rows = self._answers.read_rows(f"/nodes/{node}/storage/{storage}/content", content=content, vmid=vmid)
         return list(map(StoredVolume.from_row, rows))
 
     def find_volumes(
@@ -116,8 +125,8 @@ class StorageView(NodeView):
 
     def lacks_local_volume(self, node: str, volume: str) -> bool:
         """Shared storages are not listed, which may take long. A missing answer, or a filtered one, tells nothing."""
-        storage, parsed = self.get_settled_storage(find_storage(volume)), VolumeId.parse(volume)
-        if not (parsed and storage.is_local and self.api.sees_all):
+        storage, parsed = self.get_settled(find_storage(volume)), VolumeId.parse(volume)
+        if not (parsed and storage.is_local and self._answers.api.sees_all):
             return False
         try:
             return not self.lists_volume(node, volume)
@@ -125,7 +134,7 @@ class StorageView(NodeView):
             return False
 
     def read_volume(self, node: str, volume: str) -> StoredVolume:
-        row = self._read_row(f"/nodes/{node}/storage/{find_storage(volume)}/content/{volume}")
+        row = self._answers.read_row(f"/nodes/{node}/storage/{find_storage(volume)}/content/{volume}")
         return StoredVolume.from_row({**row, "volid": volume})
 
     def find_volume(self, node: str, volume: str) -> StoredVolume | None:
@@ -140,12 +149,12 @@ class StorageView(NodeView):
         if named := _FILE_CONTENT.match(volume):
             content = named[1]
         # a node that joins gets the images of the inventory, like the others
-        if node in self.planned.joining:
-            node = self.api.client.node
+        if node in self._answers.planned.joining:
+            node = self._answers.api.client.node
         stored = self.find_volumes(node, find_storage(volume) or volume, content)
-        return {found.id for found in stored}.union(self.planned.images)
+        return {found.id for found in stored}.union(self._answers.planned.images)
 
     def describe_import(self, node: str, volume: str) -> dict[str, object]:
         """Return what Proxmox knows of a VM of another hypervisor."""
         storage, _colon, name = volume.partition(":")
-        return dict(self._read_row(f"/nodes/{node}/storage/{storage}/import-metadata", volume=name))
+        return dict(self._answers.read_row(f"/nodes/{node}/storage/{storage}/import-metadata", volume=name))

@@ -73,21 +73,24 @@ class Task:
         return self.action == "clone" and lock in ("clone", "create")
 
 
-class TaskView(Answers):
-    def list_tasks(self, node: str, **filters: object) -> list[Task]:
-        """Return the running and the finished tasks of a node, the newest first."""
-        return list(map(Task.from_row, self._read_rows(f"/nodes/{node}/tasks", source="all", **filters)))
+class Tasks:
+    def __init__(self, answers: Answers) -> None:
+        self._answers = answers
 
-    def list_working_tasks(self, node: str, **filters: object) -> list[Task]:
+    def list_all(self, node: str, **filters: object) -> list[Task]:
+        """Return the running and the finished tasks of a node, the newest first."""
+        return list(map(Task.from_row, self._answers.read_rows(f"/nodes/{node}/tasks", source="all", **filters)))
+
+    def list_working(self, node: str, **filters: object) -> list[Task]:
         """Proxmox lists a task as active for a moment after its end."""
-        rows = self._read_rows(f"/nodes/{node}/tasks", **ACTIVE_TASKS, **filters)
+        rows = self._answers.read_rows(f"/nodes/{node}/tasks", **ACTIVE_TASKS, **filters)
         return [task for task in map(Task.from_row, rows) if task.is_working]
 
     @cached_property
-    def cluster_tasks(self) -> list[Task]:
+    def of_cluster(self) -> list[Task]:
         """The running and the last 25 tasks of each node, also of one that has died. The oldest come first."""
-        return sorted(map(Task.from_row, self._read_rows("/cluster/tasks")), key=lambda task: task.began)
+        return sorted(map(Task.from_row, self._answers.read_rows("/cluster/tasks")), key=lambda task: task.began)
 
-    def read_task_log(self, upid: str) -> list[str]:
-        rows = self._read_rows(f"/nodes/{upid.split(':')[1]}/tasks/{upid}/log", start=0, limit=100000)
+    def read_log(self, upid: str) -> list[str]:
+        rows = self._answers.read_rows(f"/nodes/{upid.split(':')[1]}/tasks/{upid}/log", start=0, limit=100000)
         return [get_text(row, "t") for row in rows]

@@ -45,7 +45,7 @@ class DoomedVolumes:
         if not location.startswith("/"):
             return None
         for volume in self.volumes:
-            stored = view.find_volume(self.node, volume)
+            stored = view.storages.find_volume(self.node, volume)
             # a bind mount may be a directory inside a ZFS dataset
             if stored and stored.path and f"{location}/".startswith(f"{stored.path}/"):
                 return volume
@@ -56,13 +56,13 @@ class DoomedVolumes:
             volume = self.find_volume_at(view, use.location)
             if not volume:
                 continue
-            if use.guest.node in ("", self.node) or view.get_storage(find_storage(volume)).is_shared:
+            if use.guest.node in ("", self.node) or view.storages.get(find_storage(volume)).is_shared:
                 yield f"would destroy {volume}, which {use.guest.title} uses as {use.slot}"
 
 
 def list_owned_volumes(view: ClusterView, guest: Guest) -> list[str]:
     """Return the volume IDs that a guest owns, including unused and pending ones."""
-    config = view.read_whole_config(guest)
+    config = view.guests.read_whole_config(guest)
     volumes = set()
     for section in (config.current, config.pending):
         for disk in (section.disks_with_memory_state | section.unused_disks).values():
@@ -78,7 +78,7 @@ def _is_owned(view: ClusterView, guest: Guest, disk: Disk) -> bool:
     if not (disk.storage and disk.holds_data):
         return False
     # the plugins of other vendors have their own names for volumes
-    stored = view.find_volumes(guest.node, disk.storage, vmid=guest.vmid)
+    stored = view.storages.find_volumes(guest.node, disk.storage, vmid=guest.vmid)
     return any(found.id == disk.volume for found in stored)
 
 
@@ -87,9 +87,9 @@ def list_volume_uses(view: ClusterView) -> list[VolumeUse]:
     uses: list[VolumeUse] = []
     if view.is_remote:
         return uses
-    for vmid in sorted(view.guests):
-        guest = view.guests[vmid]
-        config = view.read_config_file(guest)
+    for vmid in sorted(view.guests.by_vmid):
+        guest = view.guests.by_vmid[vmid]
+        config = view.guests.read_config_file(guest)
         for section in (config.current, config.pending):
             for disk in section.disks_with_memory_state.values():
                 uses.append(VolumeUse(guest, disk.slot, disk.location))
@@ -112,7 +112,7 @@ def list_linked_clones(view: ClusterView, node: str, volumes: Iterable[str]) -> 
         base = VolumeId.parse(text)
         if not (base and base.is_base):
             continue
-        for stored in view.find_volumes(node, base.storage):
+        for stored in view.storages.find_volumes(node, base.storage):
             if stored.id.startswith(f"{text}/"):
                 clones.add(stored.vmid)
     return sorted(clones, key=int)

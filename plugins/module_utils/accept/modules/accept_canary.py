@@ -59,7 +59,7 @@ class AcceptCanary(OnCluster):
 
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
         options = read_options(CanaryOptions, module.params)
-        nodes = ClusterView(api).nodes
+        nodes = ClusterView(api).nodes.by_name
         if options.node is not None and options.node not in nodes:
             raise InputError(f"node: {missing('node', options.node, nodes)}.")
         api.patience = options.timeout

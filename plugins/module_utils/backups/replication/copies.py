@@ -26,14 +26,20 @@ from ..saved import Saved
 
 def may_hold(view: ClusterView, node: str, volume: str) -> bool:
     """A token does not see the storages for which it has no privilege."""
-    return find_storage(volume) not in view.storages or view.can_hold_replicas(node, find_storage(volume))
+    return find_storage(volume) not in view.storages.by_name or view.replication.can_hold_replicas(
+        node, find_storage(volume)
+    )
 
 
 def warn_of_failing_jobs(view: ClusterView, jobs: Collection[Job], storages: Mapping[str, str]) -> Iterator[Finding]:
     """C(storages): where the volumes of their guest go, by slot."""
     for job in jobs:
         for slot, storage in storages.items():
-            if not (job.leaving or view.get_storage(storage).is_shared or view.can_hold_replicas(job.target, storage)):
+            if not (
+                job.leaving
+                or view.storages.get(storage).is_shared
+                or view.replication.can_hold_replicas(job.target, storage)
+            ):
                 problem = f"replication job {job.id} will fail, because {slot} goes to {storage}"
                 hint = f"Choose a ZFS storage that {job.target} has too, set replicate: false, or remove the job"
                 yield Finding("", problem, hint, warning=True)
@@ -97,17 +103,17 @@ def survey(api: Api, node: str, jobs: Collection[Job], originals: Collection[str
     view = ClusterView(api)
     for job in jobs:
         expected = sorted(one for one in originals if may_hold(view, job.target, one))
-        there = view.find_replicas(job.target, job.vmid)
+        there = view.replication.find_replicas(job.target, job.vmid)
         found = [one for one in expected if one in there.get(find_storage(one), ())]
         # the job would also delete those that the guest no longer has
         at_risk = sorted(set().union(*there.values()) if there else expected)
         if hold := volumes.find_hold(view, job.target, at_risk):
             yield Replica(job, at_risk, hold.problem, unique=True, hold=hold)
-        elif job.target not in view.online_nodes:
+        elif job.target not in view.nodes.online:
             yield Replica(job, expected, "that node is offline")
         elif any(find_storage(one) not in there for one in expected):
             yield Replica(job, expected, "its storage cannot be listed")
-        elif not set(found) <= set(view.find_replica_volumes(node, job.vmid)):
+        elif not set(found) <= set(view.replication.find_replica_volumes(node, job.vmid)):
             yield Replica(job, found, f"it may be the last copy: {node} does not have the original", unique=True)
         elif job.running and not job.failures:
             # a first run has not created all of them yet
@@ -123,7 +129,7 @@ def survey(api: Api, node: str, jobs: Collection[Job], originals: Collection[str
 def _has_just_begun(view: ClusterView, node: str, job: Job) -> bool:
     """Its first run may have created the volumes between the answers about the job and about its target."""
     view.api.client.forget_answers()
-    for now in view.fresh().list_job_states(node, job.vmid):
+    for now in view.fresh().replication.list_job_states(node, job.vmid):
         if now.id == job.id:
             return bool(now.synced or (now.running and not now.failures))
     return False
@@ -132,6 +138,6 @@ def _has_just_begun(view: ClusterView, node: str, job: Job) -> bool:
 def list_replicas(api: Api, guest: Guest) -> list[Replica]:
     """Return those of a guest as it is now."""
     view = ClusterView(api)
-    if jobs := view.list_job_states(guest.node, guest.vmid):
+    if jobs := view.replication.list_job_states(guest.node, guest.vmid):
         return list(survey(api, guest.node, jobs, replicated(in_force(view, guest)).values()))
     return []

@@ -30,23 +30,23 @@ RESCUE = f"If a node was lost: {advice('NODE')}"
 def find_reason_to_keep(api: Api, job_id: str, target: str) -> str:
     """Return why the replica has to outlast its job, or an empty text if the guest's node has all of its data."""
     vmid, view = int(guest_of(job_id)), ClusterView(api)
-    guest = view.guests.get(str(vmid))
+    guest = view.guests.by_vmid.get(str(vmid))
     if guest is None:
         return "the guest no longer exists"
     home = guest.node
-    if home not in view.online_nodes:
+    if home not in view.nodes.online:
         return "the guest's node is offline"
     configured = copies.replicated(gaps.in_force(view, guest)).values()
-    listings = view.find_replicas(target, vmid)
+    listings = view.replication.find_replicas(target, vmid)
     on_target = set().union(*listings.values())
     # a target that cannot be asked now carries out the removal when it is back
     suspects = {*on_target, *(volume for volume in configured if may_hold(view, target, volume))}
     may_have_replica = on_target or any(volume.partition(":")[0] not in listings for volume in suspects)
     if hold := volumes.find_hold(view, target, sorted(suspects)):
         return hold.problem
-    if lacking := sorted(suspects.difference(view.find_replica_volumes(home, vmid))):
+    if lacking := sorted(suspects.difference(view.replication.find_replica_volumes(home, vmid))):
         return f"{home} does not have {listed(lacking)}"
-    for job in view.list_job_states(home, vmid):
+    for job in view.replication.list_job_states(home, vmid):
         is_first_run = job.running and not job.failures
         if job.id == job_id and may_have_replica and not (job.synced or is_first_run):
             return f"the job has never succeeded from {home}, so the data may differ"
@@ -55,23 +55,23 @@ def find_reason_to_keep(api: Api, job_id: str, target: str) -> str:
 
 def list_at_risk(view: ClusterView, node: str, vmid: int | str) -> list[str]:
     """Return the volumes that a job may delete. Those that a recovery has set aside have no snapshots of a job."""
-    return [volume for volume in view.find_replica_volumes(node, vmid) if "-kept-" not in volume]
+    return [volume for volume in view.replication.find_replica_volumes(node, vmid) if "-kept-" not in volume]
 
 
 def check_start(api: Api, change: Change, target: str) -> Iterator[Finding]:
     """Refuse to create or enable a job if only its target has some volumes of the guest."""
     vmid, view = int(guest_of(change.key)), ClusterView(api)
-    guest = view.guests.get(str(vmid))
-    if guest is None or guest.node not in view.online_nodes:
+    guest = view.guests.by_vmid.get(str(vmid))
+    if guest is None or guest.node not in view.nodes.online:
         return
     home = guest.node
-    at_risk, originals = set(list_at_risk(view, target, vmid)), set(view.find_replica_volumes(home, vmid))
+    at_risk, originals = set(list_at_risk(view, target, vmid)), set(view.replication.find_replica_volumes(home, vmid))
     # a stray volume of the same name is another one. A snapshot may use volumes that the configuration does not show.
-    if at_risk and "parent" not in view.read_config(guest).settings:
+    if at_risk and "parent" not in view.guests.read_config(guest).settings:
         originals.intersection_update(list_owned_volumes(view, guest))
     if unique := sorted(at_risk - originals):
         problem = f"the job may delete {listed(unique)} on {target}, which {home} does not have"
-        if not set(unique).isdisjoint(view.find_replica_volumes(home, vmid)):
+        if not set(unique).isdisjoint(view.replication.find_replica_volumes(home, vmid)):
             problem = f"the job may delete {listed(unique)} on {target}, which the guest does not use"
         hint = volumes.advise_freeing(view, target, unique, "Set disable: true. If the data is not needed,")
         yield change.finding("", problem, f"{hint}. {RESCUE}")

@@ -19,12 +19,12 @@ from ...view.replication import guest_of
 def list_jobs(view: ClusterView, vmid: str, *, with_existing: bool) -> Iterator[PlannedJob]:
     """In check mode, the module for jobs finds the guest's picture, and checks the new ones itself."""
     items, is_whole = _read_list(view.api, vmid)
-    existing = view.list_jobs(vmid) if with_existing or items else []
+    existing = view.replication.list_jobs(vmid) if with_existing or items else []
     for job in existing:
         item = items.pop(job.id, None)
         ends = is_whole if item is None else item.absent or item.values.get("disable")
         if not (job.leaving or ends):
-            yield PlannedJob(job.id, view.predict_target(job), job.enabled)
+            yield PlannedJob(job.id, view.replication.predict_target(job), job.enabled)
     for item in () if view.api.only_compares else items.values():
         if item.values.get("target") and not item.absent:
             target = choose_new_target(view.api, item.key, str(item.values["target"]))
@@ -35,7 +35,7 @@ def list_new_targets(view: ClusterView, vmid: str) -> dict[str, str]:
     """Return by ID where the enabled jobs lead that the same call creates for a new guest."""
     targets = {}
     for job_id, item in _read_list(view.api, vmid)[0].items():
-        is_new = all(job.id != job_id for job in view.jobs)
+        is_new = all(job.id != job_id for job in view.replication.jobs)
         if is_new and item.values.get("target") and not (item.absent or item.values.get("disable")):
             targets[job_id] = str(item.values["target"])
     return targets
@@ -56,7 +56,7 @@ def choose_new_target(api: Api, job: str, target: str) -> str:
     for item in _list_declared_guests(api):
         if item.key == vmid:
             declared = str(item.values.get("node") or "")
-    guest = ClusterView(api).guests.get(vmid) if declared else None
+    guest = ClusterView(api).guests.by_vmid.get(vmid) if declared else None
     return declared if guest and guest.node == target else target
 
 

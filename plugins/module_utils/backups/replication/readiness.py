@@ -70,17 +70,17 @@ class Readiness:
         if job.enabled:
             return []
         view, last_sync = ClusterView(self._api), get_number(job.settings, "last_sync") or 0
-        restores = [task for task in view.list_tasks(node, vmid=job.vmid) if task.action == "restore"]
+        restores = [task for task in view.tasks.list_all(node, vmid=job.vmid) if task.action == "restore"]
         if not any(task.has_succeeded and task.began > last_sync for task in restores):
             return []
-        disks = view.read_settings(view.guests[str(job.vmid)]).disks.values()
+        disks = view.guests.read_settings(view.guests.by_vmid[str(job.vmid)]).disks.values()
         # a disk that no backup has outlasts the restore, with its snapshots
         restored = {disk.volume for disk in disks if disk.holds_data and disk.replicate and disk.backup is not False}
-        return sorted(restored.intersection(view.find_replica_volumes(job.target, job.vmid)))
+        return sorted(restored.intersection(view.replication.find_replica_volumes(job.target, job.vmid)))
 
     def _job(self, node: str, vmid: int, target: str) -> Job | None:
         if node not in self._jobs:
-            self._jobs[node] = ClusterView(self._api).list_jobs_on(node)
+            self._jobs[node] = ClusterView(self._api).replication.list_jobs_on(node)
         for job in self._jobs[node]:
             if (job.vmid, job.target) == (vmid, target):
                 return job
@@ -91,7 +91,7 @@ class Readiness:
         self._retried_nodes.add(node)
         due, view = [], ClusterView(self._api)
         for job in self._jobs.pop(node):
-            if not (job.failures and job.enabled and view.is_online(job.target)):
+            if not (job.failures and job.enabled and view.nodes.is_online(job.target)):
                 continue
             # without the privilege, the last error has to do
             with contextlib.suppress(ApiError):

@@ -32,7 +32,7 @@ class ReplicaRemoval:
 
     def carry_out(self) -> list[Finding]:
         """Return a warning for each replica that stays. The scheduler does the work, so that a kill leaves nothing half done."""
-        if not ClusterView(self.api).list_jobs(self.guest.vmid):
+        if not ClusterView(self.api).replication.list_jobs(self.guest.vmid):
             return []
         runs.await_idle(self.api, self.guest.node, [int(self.guest.vmid)], self.api.patience)
         replicas = copies.list_replicas(self.api, self.guest)
@@ -48,7 +48,7 @@ class ReplicaRemoval:
             job = replica.job
             if replica.kept and replica.volumes:
                 warnings.append(replica.warning(ClusterView(self.api)))
-            elif left := ClusterView(self.api).find_replica_volumes(job.target, self.guest.vmid):
+            elif left := ClusterView(self.api).replication.find_replica_volumes(job.target, self.guest.vmid):
                 warnings.append(
                     copies.staying(
                         ClusterView(self.api), job.target, left, f"it could not be removed with job {job.id}"

@@ -35,10 +35,12 @@ def await_idle(api: Api, node: str, vmids: Collection[int], seconds: float) -> N
     """Wait until no job of these guests is running."""
 
     def idle() -> tuple[bool, str]:
-        running = [job.id for job in ClusterView(api).list_jobs_on(node) if job.vmid in vmids and job.running]
+        running = [
+            job.id for job in ClusterView(api).replication.list_jobs_on(node) if job.vmid in vmids and job.running
+        ]
         return not running, f"job {listed(running)} is running"
 
-    if any(job.vmid in vmids for job in ClusterView(api).jobs):
+    if any(job.vmid in vmids for job in ClusterView(api).replication.jobs):
         Deadline(seconds).until("the replication to finish", idle, interval=_INTERVAL)
 
 
@@ -62,7 +64,7 @@ def await_turn(api: Api, node: str, due: Collection[Job]) -> list[str]:
 
     def had_turn() -> tuple[bool, None]:
         nonlocal idle, waiting
-        jobs = ClusterView(api).list_jobs_on(node)
+        jobs = ClusterView(api).replication.list_jobs_on(node)
         if any(job.running for job in jobs):
             idle = Deadline(_IDLE_SECONDS)
         waiting = [job.id for job in jobs if failures.get(job.id) == job.failures]
@@ -81,7 +83,7 @@ def schedule(api: Api, node: str, job_id: str) -> None:
 def catch_up(api: Api, node: str, vmid: int) -> list[str]:
     """Schedule the jobs of a guest whose volumes have changed, because a failover would start the old ones. Return warnings."""
     warnings = []
-    for job in ClusterView(api).list_jobs(vmid):
+    for job in ClusterView(api).replication.list_jobs(vmid):
         if job.leaving:
             continue
         outdated = f"The replica of guest {vmid} on {job.target} is outdated until job {job.id} runs"
@@ -106,6 +108,6 @@ def resume(api: Api, job_ids: Collection[str]) -> None:
     """Enable those of the jobs that still exist."""
     if not job_ids:
         return
-    for job in ClusterView(api).jobs:
+    for job in ClusterView(api).replication.jobs:
         if job.id in job_ids and not job.enabled:
             api.put(f"{JOBS}/{job.id}", delete="disable")

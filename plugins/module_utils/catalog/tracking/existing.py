@@ -94,7 +94,7 @@ def assume(kind: str, identities: Sequence[str]) -> list[Existing]:
 
 def _guests(api: Api, kind: str) -> Iterator[Existing]:
     excluded = api.exclusion.reasons if api.exclusion else ()
-    for vmid, guest in ClusterView(api).guests.items():
+    for vmid, guest in ClusterView(api).guests.by_vmid.items():
         if guest.kind.type == GUESTS[kind] and vmid not in excluded:
             yield Existing(vmid, {"vmid": int(vmid)}, guest.name)
 

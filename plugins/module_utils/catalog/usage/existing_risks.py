@@ -26,8 +26,8 @@ _LOOSE = re.compile(r"#.*|-+log +\S+|\bdc/")
 
 class _StateInFiles(LiveState):
     def guest(self, vmid: str) -> KnownGuest | None:
-        guest = self.view.guests.get(vmid)
-        return KnownGuest(self.view.read_settings(guest).settings, is_item=False) if guest else None
+        guest = self.view.guests.by_vmid.get(vmid)
+        return KnownGuest(self.view.guests.read_settings(guest).settings, is_item=False) if guest else None
 
 
 def read(api: Api) -> dict[str, Any]:
@@ -35,7 +35,9 @@ def read(api: Api) -> dict[str, Any]:
     firewalls = _read_guest_firewalls(view)
     return {
         "failovers": list(_list_failovers(view)),
-        "replicas": [[job.id, view.predict_target(job)] for job in view.jobs if not job.leaving],
+        "replicas": [
+            [job.id, view.replication.predict_target(job)] for job in view.replication.jobs if not job.leaving
+        ],
         "shadowed_rules": list(_list_shadowed_rules(view, firewalls)),
         "cluster_firewall": _is_enabled(view.machine.read("/etc/pve/firewall/cluster.fw") or ""),
         "guest_firewalls": {vmid: _describe_firewall(view, vmid, text) for vmid, text in firewalls.items()},
@@ -44,15 +46,18 @@ def read(api: Api) -> dict[str, Any]:
 
 def _list_failovers(view: ClusterView) -> Iterator[dict[str, Any]]:
     """Yield the HA resources that may be recovered on a node that does not suit them."""
-    if not view.ha_resources:
+    if not view.ha.resources:
         return
     forecast = Forecast()
     state = _StateInFiles(view.api, forecast, LiveItems(view.api, forecast).items)
-    rules = Rules(view.ha_rules, view.nodes)
-    for sid in view.ha_resources:
-        guest = view.guests.get(sid.partition(":")[2])
-        is_managed = view.get_requested_state(sid) in ("started", "stopped")
-        if not (guest and is_managed and view.is_online(guest.node)) or guest.vmid in view.losses.guests:
+    rules = Rules(view.ha.rules, view.nodes.by_name)
+    for sid in view.ha.resources:
+        guest = view.guests.by_vmid.get(sid.partition(":")[2])
+        is_managed = view.ha.get_requested_state(sid) in ("started", "stopped")
+        if (
+            not (guest and is_managed and view.nodes.is_online(guest.node))
+            or guest.vmid in view.replication.losses.guests
+        ):
             continue
         lacks = find_lacks(state, sid, state.items(ReplicationJob))
         if reasons := lacks and lacks.select(rules.list_allowed(sid)):
@@ -66,7 +71,7 @@ def _list_failovers(view: ClusterView) -> Iterator[dict[str, Any]]:
 
 def _read_guest_firewalls(view: ClusterView) -> dict[str, str]:
     names = set(view.machine.listdir("/etc/pve/firewall"))
-    vmids = [vmid for vmid in view.guests if f"{vmid}.fw" in names]
+    vmids = [vmid for vmid in view.guests.by_vmid if f"{vmid}.fw" in names]
     return {vmid: view.machine.read(f"/etc/pve/firewall/{vmid}.fw") or "" for vmid in vmids}
 
 
@@ -75,7 +80,7 @@ def _is_enabled(text: str) -> bool:
 
 
 def _describe_firewall(view: ClusterView, vmid: str, text: str) -> dict[str, bool]:
-    config = view.read_settings(view.guests[vmid])
+    config = view.guests.read_settings(view.guests.by_vmid[vmid])
     lacks_flags = bool(guest_effect.list_undecided(config)) and not guest_effect.is_filtered(config)
     return {"is_enabled": _is_enabled(text), "lacks_flags": lacks_flags}
 
@@ -90,10 +95,10 @@ def _may_shadow(text: str) -> bool:
 def _list_shadowed_rules(view: ClusterView, firewalls: dict[str, str]) -> Iterator[dict[str, Any]]:
     """C(place): V(cluster), or V(node) or V(guest) with its name."""
     lists = {"cluster": (CLUSTER, view.machine.read("/etc/pve/firewall/cluster.fw"))}
-    for node in view.online_nodes:
+    for node in view.nodes.online:
         lists[f"node/{node}"] = f"/nodes/{node}/firewall", view.machine.read(f"/etc/pve/nodes/{node}/host.fw")
     for vmid, own in firewalls.items():
-        lists[f"guest/{vmid}"] = guest_files.path(view.guests[vmid]), own
+        lists[f"guest/{vmid}"] = guest_files.path(view.guests.by_vmid[vmid]), own
     for place, (path, text) in lists.items():
         if _may_shadow(text or ""):
             for first, rule in shadows.list_pairs(rules_of(view.api.get(f"{path}/rules"))):

@@ -81,7 +81,7 @@ def other_keys(
 
 def name_taken(api: Any, change: Any, option: str, uses: Callable[[Mapping[str, Any], str], bool]) -> Iterator[Finding]:
     """Whether the storage to create has the name of one that is not on this pool or file system, as C(uses) tells."""
-    storage = ClusterView(api).get_storage(change.key)
+    storage = ClusterView(api).storages.get(change.key)
     if storage.is_known and not uses(storage.settings, change.key):
         problem = f"a storage of type {storage.type} already has the name {change.key}"
         yield change.finding(option, problem, "Set this to false, or rename that storage")

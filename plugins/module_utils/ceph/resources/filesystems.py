@@ -112,7 +112,7 @@ class CephFs(CephResource):
         dump = api.command("fs dump") if filesystems else {"filesystems": []}
         default = self._default(dump)
         ranks = {one["mdsmap"]["fs_name"]: one["mdsmap"].get("max_mds", 1) for one in dump["filesystems"]}
-        storages = [one.settings for one in ClusterView(api).list_ceph_storages("cephfs")]
+        storages = [one.settings for one in ClusterView(api).storages.list_of_ceph("cephfs")]
         for one in filesystems:
             first, *more = one["data_pools"]
             found = [entry for entry in storages if entry.get("fs-name", default) == one["name"]]
@@ -228,7 +228,7 @@ class CephFs(CephResource):
         for pool in sorted(set(change.to_set.get("data_pools") or ()) - attached):
             api.tell("fs add_data_pool", fs_name=name, pool=pool)
         CephWait(api.ceph, ACTIVE_SECONDS).mds(name)
-        if change.to_set.get("add_storage") and ClusterView(api).get_storage(name).type != "cephfs":
+        if change.to_set.get("add_storage") and ClusterView(api).storages.get(name).type != "cephfs":
             content = "backup,iso,vztmpl"
             api.post("/storage", storage=name, type="cephfs", content=content, **{"fs-name": name})
 

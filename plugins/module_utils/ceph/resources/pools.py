@@ -262,7 +262,7 @@ class CephPool(CephResource):
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         pools = {pool["pool_name"]: pool for pool in api.command("osd dump")["pools"]}
         rules = {rule["rule_id"]: rule["rule_name"] for rule in api.command("osd crush rule dump")}
-        storages = [one.settings for one in ClusterView(api).list_ceph_storages("rbd")]
+        storages = [one.settings for one in ClusterView(api).storages.list_of_ceph("rbd")]
         for name, parts in self._parts(pools).items():
             yield self._row(api, name, [pools[one] for one in parts], rules, storages)
 
@@ -558,7 +558,7 @@ class CephPool(CephResource):
     def _add_storage(api: Any, change: Any) -> None:
         """As $add_storage in Pool.pm."""
         name = change.key
-        if not change.to_set.get("add_storages") or ClusterView(api).get_storage(name).type == "rbd":
+        if not change.to_set.get("add_storages") or ClusterView(api).storages.get(name).type == "rbd":
             return
         coded = "erasure-coding" in change.to_set or (change.present and "erasure_coding" in change.present.values)
         pools = {"pool": f"{name}-metadata", "data-pool": f"{name}-data"} if coded else {"pool": name}

@@ -36,8 +36,8 @@ _MOVING_TASKS = ("qmigrate", "vzmigrate", "qmmove", "move_volume")
 def create_clone(session: Session, change: Change) -> None:
     """Its notes call the clone unfinished if the next run could not tell otherwise what it lacks."""
     api, wanted, view = session.api, parse_options(change.goal.values), ClusterView(session.api)
-    source = view.guests[wanted.clone]
-    config = view.read_config(source, current=True)
+    source = view.guests.by_vmid[wanted.clone]
+    config = view.guests.read_config(source, current=True)
     route = _plan_route(session, view, source, config, wanted)
     refuse([finding.inside(change.where) for finding in check_route(route)])
     source_values = parse_guest(session.definition, source.vmid, config.settings).values
@@ -74,11 +74,13 @@ def deliver_clone(session: Session, change: Change) -> None:
     api = session.api
     clone = _await_moves(api, change.key)
     wanted = parse_options(change.goal.values)
-    route = _plan_route(session, ClusterView(api), clone, ClusterView(api).read_config(clone, current=True), wanted)
+    route = _plan_route(
+        session, ClusterView(api), clone, ClusterView(api).guests.read_config(clone, current=True), wanted
+    )
     if clone.node != route.target:
         _migrate(api, clone, route)
     clone = replace(clone, node=route.target)
-    config = ClusterView(api).read_config(clone, current=True)
+    config = ClusterView(api).guests.read_config(clone, current=True)
     if not volume_users.list_templates(config.disks.values()):
         _move_volumes(api, clone, config, route)
     write_text(api, clone, "description", notes.remove_transit_mark(config.settings.get("description")))
@@ -111,13 +113,13 @@ def _move_volumes(api: Api, clone: Guest, config: Section, route: CloneRoute) ->
 
 def _await_moves(api: Api, vmid: str) -> Guest:
     """Wait for the tasks that a killed run has started on a guest, and return where it is then."""
-    tasks = ClusterView(api).list_working_tasks(_locate(api, vmid).node, vmid=vmid)
+    tasks = ClusterView(api).tasks.list_working(_locate(api, vmid).node, vmid=vmid)
     await_tasks(api, [task for task in tasks if task.type in _MOVING_TASKS])
     return _locate(api, vmid)
 
 
 def _locate(api: Api, vmid: str) -> Guest:
-    if guest := ClusterView(api).guests.get(vmid):
+    if guest := ClusterView(api).guests.by_vmid.get(vmid):
         return guest
     raise ProxmoxError("somebody has removed it.")
 

@@ -101,7 +101,7 @@ def _has_later_initial_option(wanted: GuestOptions) -> bool:
 def _import_vm(session: Session, vmid: str, values: Values) -> None:
     api, wanted, source = session.api, parse_options(values), get_table(values, "source")
     view, parts = ClusterView(api), {part.option: part for part in session.definition.parts}
-    description = view.describe_import(wanted.node, str(source["volume"]))
+    description = view.storages.describe_import(wanted.node, str(source["volume"]))
     disks, networks = foreign.devices(description, source, values)
     form: Form = {}
     for slot, keys in disks.items():

@@ -24,8 +24,8 @@ def add_format(view: ClusterView, node: str, slot: str, keys: Keys) -> Keys:
     disk = Disk.from_keys(slot, keys)
     if disk.format or not disk.storage or not disk.holds_data:
         return keys
-    preferred = view.get_storage(disk.storage).preferred_format
-    if preferred is None or (slot == "tpmstate0" and view.read_version(node) < _TPM_FORMATS_SINCE):
+    preferred = view.storages.get(disk.storage).preferred_format
+    if preferred is None or (slot == "tpmstate0" and view.nodes.read_version(node) < _TPM_FORMATS_SINCE):
         return keys
     return {**keys, "format": preferred}
 

@@ -64,7 +64,7 @@ def free(api: Api, node: str, volume: str) -> None:
 
 def free_logged(api: Api, upid: str) -> None:
     """Free the volumes that a removal or a migration had to leave on its node, and an aborted migration on its target."""
-    lines = ClusterView(api).read_task_log(upid)
+    lines = ClusterView(api).tasks.read_log(upid)
     for line in lines:
         named = _NOT_FREED.search(line)
         if named and _TIMED_OUT.search(line):
@@ -84,12 +84,12 @@ def _free_copies(api: Api, upid: str, log: str) -> None:
         return
     # a container may have moved before its migration was aborted, and then uses the copies (phase1 in PVE/LXC/Migrate.pm)
     view = ClusterView(api)
-    guest = view.guests.get(upid.split(":")[6])
+    guest = view.guests.by_vmid.get(upid.split(":")[6])
     if guest is None or guest.node != upid.split(":")[1]:
         return
     copies = {*_STALE_OF_CONTAINER.findall(log), *_COPY_OF_VM.findall(log)}
     for volume in sorted(copies.intersection(_IMPORTED.findall(log))):
-        if any(stored.id == volume for stored in view.list_volumes(target[1], find_storage(volume))):
+        if any(stored.id == volume for stored in view.storages.list_volumes(target[1], find_storage(volume))):
             free(api, target[1], volume)
 
 
@@ -97,7 +97,7 @@ def has_only_left_volumes(api: Api, error: TaskError) -> bool:
     """Return whether a migration has succeeded, except that it timed out on freeing the originals."""
     if error.exitstatus != "migration problems":
         return False
-    for line in ClusterView(api).read_task_log(error.fields["upid"]):
+    for line in ClusterView(api).tasks.read_log(error.fields["upid"]):
         is_summary = line.startswith("TASK ") or "migration finished with problems" in line
         is_timeout = _NOT_FREED.search(line) and _TIMED_OUT.search(line)
         if "ERROR" in line and not (is_summary or is_timeout):
@@ -107,9 +107,9 @@ def has_only_left_volumes(api: Api, error: TaskError) -> bool:
 
 def free_moved(api: Api, guest: Guest, upid: str, original: str) -> None:
     """Free the original that a move with C(delete) had to leave. A container keeps it as an unused volume, a VM forgets it."""
-    if not any(_TIMED_OUT.search(line) for line in ClusterView(api).read_task_log(upid)):
+    if not any(_TIMED_OUT.search(line) for line in ClusterView(api).tasks.read_log(upid)):
         return
-    for slot, disk in ClusterView(api).read_config(guest).unused_disks.items():
+    for slot, disk in ClusterView(api).guests.read_config(guest).unused_disks.items():
         if disk.volume == original:
             _repeat_after_timeout(partial(api.put, f"{guest.path}/config", delete=slot))
             return
@@ -136,7 +136,7 @@ def apply_pending(api: Api, path: str, earlier: Collection[str]) -> None:
 
 def finish_template(api: Api, guest: Guest) -> None:
     """Convert the remaining disks of a VM. Proxmox calls it a template before it converts the first one."""
-    for slot, disk in sorted(ClusterView(api).read_config(guest).disks.items()):
+    for slot, disk in sorted(ClusterView(api).guests.read_config(guest).disks.items()):
         volume = VolumeId.parse(disk.location)
         if disk.holds_data and volume and not volume.is_base:
             _repeat_after_timeout(partial(api.post, f"{guest.path}/template", disk=slot))
@@ -161,14 +161,14 @@ class Leftovers:
         """Somebody may take the VMID while this waits for a lock. Proxmox lists a new guest before it has any volume."""
         for (node, storage), before in self._before.items():
             new = self._list_volumes(node, storage) - before
-            if self._vmid in ClusterView(self._api).guests:
+            if self._vmid in ClusterView(self._api).guests.by_vmid:
                 return
             for volume in sorted(new):
                 free(self._api, node, volume)
 
     def _list_volumes(self, node: str, storage: str) -> set[str]:
         volumes = set()
-        for stored in ClusterView(self._api).list_volumes(node, storage, vmid=self._vmid):
+        for stored in ClusterView(self._api).storages.list_volumes(node, storage, vmid=self._vmid):
             volume = VolumeId.parse(stored.id)
             if volume and volume.owner == self._vmid:
                 volumes.add(volume.text)

@@ -55,7 +55,7 @@ def remove_guest(session: Session, change: Change) -> None:
 def _list_storage_claims(view: ClusterView, options: GuestOptions, node: str) -> list[str]:
     claims = set()
     for storage in options.list_storages().values():
-        if view.get_storage(storage).is_shared:
+        if view.storages.get(storage).is_shared:
             claims.add(f"freeing {storage}")
         else:
             claims.add(f"freeing {storage} on {node}")
@@ -79,7 +79,7 @@ def destroy_guest(api: Api, guest: Guest, **params: bool) -> None:
 def _free_remaining_volumes(api: Api, upid: str) -> None:
     node = upid.split(":")[1]
     failures = {}
-    for volume in _NOT_FREED.findall("\n".join(ClusterView(api).read_task_log(upid))):
+    for volume in _NOT_FREED.findall("\n".join(ClusterView(api).tasks.read_log(upid))):
         task_warnings.withdraw(f"'{volume}'")
         try:
             lock_timeouts.free(api, node, volume)
@@ -103,9 +103,9 @@ def _is_gone(api: Api, node: str, volume: str, content: str) -> bool:
     """
     view, storage = ClusterView(api), find_storage(volume)
     with contextlib.suppress(ApiError):
-        if not (api.sees_all and takes(view.get_storage(storage).content, content)):
+        if not (api.sees_all and takes(view.storages.get(storage).content, content)):
             return False
-        return all(stored.id != volume for stored in view.list_volumes(node, storage, content))
+        return all(stored.id != volume for stored in view.storages.list_volumes(node, storage, content))
     return False
 
 

@@ -53,14 +53,14 @@ class Schedule:
         nodes, source = {self._find_node(plan)}, _get_source(plan)
         if source in self.plans:
             nodes.add(self._find_node(self.plans[source]))
-        elif source and source in self.view.guests:
-            nodes.add(self.view.guests[source].node)
+        elif source and source in self.view.guests.by_vmid:
+            nodes.add(self.view.guests.by_vmid[source].node)
         return nodes
 
     def list_storage_locks(self, plan: GuestPlan) -> set[str]:
         locks = set()
         for storage in list_storages(plan):
-            if self.view.get_storage(storage).is_shared:
+            if self.view.storages.get(storage).is_shared:
                 locks.add(f"storage {storage}")
                 continue
             for node in self.list_nodes(plan):
@@ -98,12 +98,12 @@ class Schedule:
         if source in self.plans:
             is_template = bool(self.plans[source].after.template)
         else:
-            is_template = source in self.view.guests and self.view.guests[source].is_template
+            is_template = source in self.view.guests.by_vmid and self.view.guests.by_vmid[source].is_template
         if plan.kind is CONTAINER or not is_template:
             return True
         if len(self.list_nodes(plan)) == 1:
             return False
-        return any(storage.is_shared and storage.has_block_devices for storage in self.view.storages.values())
+        return any(storage.is_shared and storage.has_block_devices for storage in self.view.storages.by_name.values())
 
 
 def list_storages(plan: GuestPlan) -> list[str]:

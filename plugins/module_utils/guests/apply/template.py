@@ -22,5 +22,5 @@ def convert_to_template(api: Api, guest: Guest) -> None:
         lock_timeouts.finish_template(api, guest)
     if guest.kind is CONTAINER:
         # Proxmox does not tell the task, which only then has checked the storages
-        (task,) = ClusterView(api).list_tasks(guest.node, typefilter="vztemplate", vmid=guest.vmid, limit=1)
+        (task,) = ClusterView(api).tasks.list_all(guest.node, typefilter="vztemplate", vmid=guest.vmid, limit=1)
         api.client.task(task.upid, api.patience)

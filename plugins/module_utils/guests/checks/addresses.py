@@ -52,7 +52,7 @@ def check_addresses(plans: Sequence[GuestPlan], view: ClusterView, removed: Coll
                 claims.append((plan, owner, address, path))
     if not claims:
         return
-    leaving = [guest.vmid for guest in view.guests.values() if guest.sid in view.planned.removed_guests]
+    leaving = [guest.vmid for guest in view.guests.by_vmid.values() if guest.sid in view.planned.removed_guests]
     known = {plan.vmid for plan in plans}.union(removed, leaving)
     for address, owner in _read_other_owners(view, known):
         owners.setdefault(address, []).append(owner)
@@ -74,7 +74,7 @@ def _describe_conflict(plan: GuestPlan, path: str, address: Address, owner: Owne
 
 def _is_active(view: ClusterView, owner: Owner) -> bool:
     if owner.is_active is None:
-        return view.read_status(view.guests[owner.vmid]).is_running
+        return view.guests.read_status(view.guests.by_vmid[owner.vmid]).is_running
     return owner.is_active
 
 
@@ -105,11 +105,11 @@ def _list_addresses(guest: GuestOptions | Section, *, is_unused: bool) -> dict[A
 
 def _read_other_owners(view: ClusterView, known: Collection[str]) -> Iterator[tuple[Address, Owner]]:
     items = _list_items_of_batch(view)
-    for vmid in sorted(view.guests):
-        guest = view.guests[vmid]
-        if vmid in known or view.is_offline(guest.node):
+    for vmid in sorted(view.guests.by_vmid):
+        guest = view.guests.by_vmid[vmid]
+        if vmid in known or view.nodes.is_offline(guest.node):
             continue
-        config = view.find_config(guest) or Section()
+        config = view.guests.find_config(guest) or Section()
         item = items.get(vmid, GuestOptions())
         is_stopped = item.running is False and "running" not in item.create_only
         for address, path in _list_addresses(config, is_unused=config.is_template).items():

@@ -31,10 +31,10 @@ def check_clone(plan: GuestPlan, view: ClusterView, removed: Collection[str]) ->
     if plan.source is None:
         return
     source = plan.source.options
-    if plan.source.vmid in view.guests and view.is_offline(source.node):
+    if plan.source.vmid in view.guests.by_vmid and view.nodes.is_offline(source.node):
         yield plan.refuse("clone", f"its source is on the node {source.node}, which is offline")
         return
-    if view.is_offline(plan.wanted.node):
+    if view.nodes.is_offline(plan.wanted.node):
         yield plan.refuse("node", f"{plan.wanted.node} is offline")
         return
     yield from warn_of_hidden_drives(plan, source)
@@ -54,9 +54,9 @@ def check_clone(plan: GuestPlan, view: ClusterView, removed: Collection[str]) ->
 def _is_running(source: CloneSource, view: ClusterView) -> bool:
     if source.options.template or source.vmid in view.planned.guests:
         return False
-    if source.options.running is not None or source.vmid not in view.guests:
+    if source.options.running is not None or source.vmid not in view.guests.by_vmid:
         return bool(source.options.running)
-    return view.read_status(view.guests[source.vmid]).is_running
+    return view.guests.read_status(view.guests.by_vmid[source.vmid]).is_running
 
 
 def check_route(route: CloneRoute) -> Iterator[Finding]:
@@ -83,7 +83,7 @@ def _check_volumes(route: CloneRoute) -> Iterator[Finding]:
     if route.source.template and route.wanted.full is False and not route.is_linkable:
         storages = listed(sorted(set(route.disk_storages.values())))
         yield Finding("full", f"Proxmox cannot make a linked clone of its source on {storages}", _SET_FULL)
-    if route.kind is CONTAINER and unlimited and route.view.get_storage(route.storage or "").needs_size:
+    if route.kind is CONTAINER and unlimited and route.view.storages.get(route.storage or "").needs_size:
         problem = f"{listed(unlimited)} of its source has no size limit, which {route.storage} requires"
         yield Finding("storage", problem, "Choose a ZFS storage")
 
@@ -128,21 +128,25 @@ def _check_storages(route: CloneRoute) -> Iterator[Finding]:
 def _can_migrate(route: CloneRoute, storage: str) -> bool:
     if route.select_local(route.stranded_storages) != route.stranded_storages:
         return False
-    target = route.view.get_storage(storage)
+    target = route.view.storages.get(storage)
     for name in route.select_local(route.volume_storages.values()):
-        if not route.view.get_storage(name).migrates_raw_volume_to(target):
+        if not route.view.storages.get(name).migrates_raw_volume_to(target):
             return False
     return True
 
 
 def check_target_version(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     """The node of the source gives a clone its identity."""
-    source, target = view.guests.get(plan.wanted.clone), plan.wanted.node
-    if source is None or source.node == target or not (view.is_online(source.node) and view.is_online(target)):
+    source, target = view.guests.by_vmid.get(plan.wanted.clone), plan.wanted.node
+    if (
+        source is None
+        or source.node == target
+        or not (view.nodes.is_online(source.node) and view.nodes.is_online(target))
+    ):
         return
-    if view.read_version(source.node) < identity.SINCE:
+    if view.nodes.read_version(source.node) < identity.SINCE:
         return
-    version = view.read_version(target)
+    version = view.nodes.read_version(target)
     if version < identity.SINCE:
         problem = f"{target} has Proxmox VE {dotted(version)}, which would erase the identity of the clone"
         yield plan.refuse("node", problem, f"Upgrade {target} first")
@@ -152,7 +156,7 @@ def check_source_vmid(plan: GuestPlan, view: ClusterView, new_vmids: Collection[
     source = plan.wanted.clone
     if not source.isdecimal():
         return
-    vmids = {vmid for vmid, guest in view.guests.items() if guest.kind is plan.kind}.union(new_vmids)
+    vmids = {vmid for vmid, guest in view.guests.by_vmid.items() if guest.kind is plan.kind}.union(new_vmids)
     if source not in vmids:
         yield plan.refuse_for_now("clone", missing(plan.kind.noun, int(source), vmids), absent=f"guest {source}")
 

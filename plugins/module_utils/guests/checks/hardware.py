@@ -55,14 +55,14 @@ def _check_efi_disk(plan: GuestPlan, disk: Disk, old: Disk) -> Iterator[Finding]
 def check_cpu_type(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     """The types depend on the node's QEMU (validate_vm_cpu_conf in PVE/QemuServer/CPUConfig.pm)."""
     cpu_type, node = split_keys(plan.to_set.cpu, "cputype").get("cputype"), plan.guest.node
-    if not cpu_type or cpu_type in _COMMON_CPU_TYPES or not view.is_online(node):
+    if not cpu_type or cpu_type in _COMMON_CPU_TYPES or not view.nodes.is_online(node):
         return
     is_custom = cpu_type.startswith("custom-")
     # the node only lists the types of its own architecture, and the custom ones that the user may see
     if plan.after.arch or (is_custom and not view.api.sees_all):
         return
     try:
-        known = view.list_cpu_types(node)
+        known = view.nodes.list_cpu_types(node)
     except (ApiError, ConnectionLost):
         return
     if known and cpu_type not in known:
@@ -72,7 +72,7 @@ def check_cpu_type(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
 
 def check_devices(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     """Hardware changes while the inventory stays the same, and a guest that runs only notices at its next start."""
-    if plan.existing and plan.after.passthrough and view.is_online(plan.existing.node):
+    if plan.existing and plan.after.passthrough and view.nodes.is_online(plan.existing.node):
         needs = Needs.of_options(plan.guest, plan.after)
         for obstacle in list_obstacles(view, needs, plan.existing.node, ignored=CHECKS.keys() - {"device"}):
             yield plan.warn("", obstacle.text, obstacle.hint)
@@ -87,7 +87,7 @@ def check_host_tunnel(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
         path = f"networks.{slot}.host_tunnel"
         if wanted and nic.model not in ("", "virtio"):
             yield plan.refuse(path, f"only valid for the model virtio, not {nic.model}")
-        versions = {node: view.read_version(node) for node in view.online_nodes}
+        versions = {node: view.nodes.read_version(node) for node in view.nodes.online}
         if older := [f"{node} has {dotted(version)}" for node, version in versions.items() if version < _HOST_TUNNEL]:
             problem = f"requires Proxmox VE {dotted(_HOST_TUNNEL)} or later on all nodes, but {listed(older)}"
             yield plan.refuse(path, problem, "Upgrade first")

@@ -25,7 +25,7 @@ def check_imported_vm(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
         return
     node, volume = plan.wanted.node, plan.wanted.source.volume
     try:
-        description = view.describe_import(node, volume)
+        description = view.storages.describe_import(node, volume)
     except ApiError as error:
         problem = f"cannot read {volume} on {node}: {error.reason}"
         yield plan.refuse_for_now("source", problem, absent=f"volume {volume}", awaits=("guest_image",))

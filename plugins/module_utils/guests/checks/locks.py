@@ -24,8 +24,8 @@ def check_lock(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
 
 
 def check_source_lock(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
-    source = view.guests.get(plan.source.vmid) if plan.source else None
-    if source and source.lock and view.is_online(source.node):
+    source = view.guests.by_vmid.get(plan.source.vmid) if plan.source else None
+    if source and source.lock and view.nodes.is_online(source.node):
         for finding in _judge_lock(source, source.lock, view, "its source"):
             yield finding.inside("clone").inside(plan.where)
 
@@ -41,7 +41,7 @@ def find_stale_lock(guest: Guest, lock: str, view: ClusterView, subject: str) ->
         problem = f"{subject} is locked ({lock}), but no {holder} is running"
         hint = f"Remove the lock with '{guest.kind.tool} unlock {guest.vmid}'"
     # its task may just have ended
-    if view.fresh().read_config(guest).lock == lock:
+    if view.fresh().guests.read_config(guest).lock == lock:
         yield Finding("", problem, hint, pending=True)
 
 
@@ -66,9 +66,9 @@ def _judge_lock(guest: Guest, lock: str, view: ClusterView, subject: str) -> lis
 
 def _is_held(guest: Guest, lock: str, view: ClusterView) -> bool:
     if lock == BACKUP_LOCK:
-        return bool(view.list_working_tasks(guest.node, typefilter="vzdump"))
-    tasks = view.list_working_tasks(guest.node)
+        return bool(view.tasks.list_working(guest.node, typefilter="vzdump"))
+    tasks = view.tasks.list_working(guest.node)
     # the task of a migration or a clone runs on the node that the guest comes from
     if lock in ("migrate", "clone", "create"):
-        tasks += [task for task in view.cluster_tasks if task.is_working and view.is_online(task.node)]
+        tasks += [task for task in view.tasks.of_cluster if task.is_working and view.nodes.is_online(task.node)]
     return any(guest.vmid in task.vmids or task.may_hold(lock, guest.kind) for task in tasks)

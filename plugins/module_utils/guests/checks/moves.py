@@ -32,7 +32,7 @@ def check_originals(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
         return
     for slot, storage in plan.moves.items():
         original = plan.existing.devices.disks[slot]
-        if view.get_storage(storage).is_shared and not view.get_storage(original.storage).is_shared:
+        if view.storages.get(storage).is_shared and not view.storages.get(original.storage).is_shared:
             general = _describe_original(plan.kind, "VMID", "the original of each moved volume")
             yield plan.warn("move_volumes", _describe_original(plan.kind, plan.vmid, original.volume), general=general)
 

@@ -21,13 +21,13 @@ def check_namesakes(plans: Sequence[GuestPlan], view: ClusterView, listed_vmids:
     unique = [plan for plan in plans if plan.wanted.unique_name]
     if not unique:
         return
-    for guest in view.guests.values():
+    for guest in view.guests.by_vmid.values():
         if guest.kind is not unique[0].kind or guest.vmid in listed_vmids:
             continue
-        if not guest.name and view.is_offline(guest.node):
+        if not guest.name and view.nodes.is_offline(guest.node):
             yield _warn_of_unknown_name(guest)
             continue
-        name = guest.name or view.read_config(guest).name
+        name = guest.name or view.guests.read_config(guest).name
         for plan in unique:
             if name and plan.wanted.name == name:
                 problem = f"the {guest.kind.noun} {name} already exists with the VMID {guest.vmid}"
@@ -42,13 +42,13 @@ def _warn_of_unknown_name(guest: Guest) -> Finding:
 
 
 def check_vmid_range(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
-    if plan.vmid not in view.guests and (objection := NewVmids.read(view).objection(int(plan.vmid))):
+    if plan.vmid not in view.guests.by_vmid and (objection := NewVmids.read(view).objection(int(plan.vmid))):
         hint = "Choose another VMID, or turn enforce off first"
         yield plan.refuse("vmid", f"the datacenter option next-id {objection}", hint)
 
 
 def check_free_vmid(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
-    if other := view.guests.get(plan.vmid):
+    if other := view.guests.by_vmid.get(plan.vmid):
         whom = f"the {other.kind.noun} {other.name}".strip()
         yield plan.refuse("vmid", f"already used by {whom} on {other.node}")
 
@@ -59,7 +59,7 @@ def check_files(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     if plan.existing:
         files, node = dict(plan.to_set.list_files().items() - plan.before.list_files().items()), plan.existing.node
     for option, volume in sorted(files.items()):
-        volumes = view.find_files_like(node, volume)
+        volumes = view.storages.find_files_like(node, volume)
         if volume not in volumes:
             problem = f"{missing('volume', volume, volumes)} on {node}"
             yield plan.refuse_for_now(option, problem, absent=f"volume {volume}")

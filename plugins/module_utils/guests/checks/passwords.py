@@ -25,6 +25,6 @@ def check_stored_password(plan: GuestPlan, view: ClusterView) -> Iterator[Findin
     """The API masks the password, so only a run on a node can tell."""
     if plan.existing is None or not plan.existing.has_password or plan.before.is_windows:
         return
-    if is_clear_text(view.read_config_file(plan.guest).current.settings.get(PASSWORD, "")):
+    if is_clear_text(view.guests.read_config_file(plan.guest).current.settings.get(PASSWORD, "")):
         problem = "stored in clear in the VM's configuration, its cloud-init drive and its backups"
         yield plan.warn(PASSWORD, problem, "Set a new password")

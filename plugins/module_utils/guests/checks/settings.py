@@ -31,18 +31,22 @@ def check_name(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
 
 def check_ha_state(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     """HA takes no request to start or stop such a guest (check_service_state in PVE/API2/HA/Resources.pm)."""
-    if plan.existing and "running" in plan.changed and view.guests.get(plan.vmid, plan.guest).ha_state == "error":
+    if (
+        plan.existing
+        and "running" in plan.changed
+        and view.guests.by_vmid.get(plan.vmid, plan.guest).ha_state == "error"
+    ):
         hint = f"Repair it, and run 'ha-manager set {plan.guest.sid} --state disabled'"
         yield plan.refuse_for_now("running", f"the {plan.kind.noun} is in the HA state error", hint)
 
 
 def check_rebalancing(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
     """Foresee what the start itself refuses while a recovery is open."""
-    guest = view.guests.get(plan.vmid)
+    guest = view.guests.by_vmid.get(plan.vmid)
     if not (guest and guest.ha_state and plan.to_set.running) or _changes_scheduling(view):
         return
-    for node in filter(view.is_online, view.list_held_nodes(plan.vmid)):
-        if view.rebalances_on_start and view.read_status(guest).is_managed:
+    for node in filter(view.nodes.is_online, view.replication.list_held_nodes(plan.vmid)):
+        if view.ha.rebalances_on_start and view.guests.read_status(guest).is_managed:
             problem = f"at its start, HA could migrate the {plan.kind.noun} to {node}, whose volumes may be newer"
             yield plan.refuse("running", problem, advise_finishing(node))
 

@@ -56,11 +56,11 @@ def check_storages_on_debian(plan: GuestPlan, view: ClusterView) -> Iterator[Fin
 
 
 def _check_name(plan: GuestPlan, view: ClusterView, option: str, name: str) -> Iterator[Finding]:
-    known = {*view.storages, *view.planned.storages}
+    known = {*view.storages.by_name, *view.planned.storages}
     if name in known:
         return
     suitable = []
-    for storage in view.storages.values():
+    for storage in view.storages.by_name.values():
         if storage.takes(plan.kind) and not storage.is_disabled:
             suitable.append(storage.name)
     hint = _advise_storages(plan.kind, suitable)

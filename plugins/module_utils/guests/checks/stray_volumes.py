@@ -31,7 +31,7 @@ _FILE_TYPES = ("dir", "nfs", "cifs", "glusterfs", "btrfs")
 def check_stray_volumes(plan: GuestPlan, view: ClusterView, ignore_volumes: Collection[str]) -> Iterator[Finding]:
     """Refuse a guest beside such volumes on its own storages, and warn of those on other storages."""
     consent = f"{plan.vmid} {plan.wanted.name}".strip()
-    if plan.vmid in view.guests:
+    if plan.vmid in view.guests.by_vmid:
         return
     yield from _check_old_replicas(plan, view)
     if consent in ignore_volumes:
@@ -66,12 +66,16 @@ def _check_old_replicas(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]
 
     The consent to ignore volumes does not give them up.
     """
-    if not any(view.can_hold_replicas(node, storage) for node in view.nodes for storage in view.storages):
+    if not any(
+        view.replication.can_hold_replicas(node, storage)
+        for node in view.nodes.by_name
+        for storage in view.storages.by_name
+    ):
         return
-    for job in view.list_jobs(plan.vmid):
+    for job in view.replication.list_jobs(plan.vmid):
         node = job.source if job.target == plan.after.node else job.target
         found = last_copy.list_at_risk(view, node, plan.vmid)
-        if not job.leaving and (found or view.is_offline(node)):
+        if not job.leaving and (found or view.nodes.is_offline(node)):
             problem = f"the replication job {job.id} of an earlier guest would delete {listed(found) or 'its replicas'} on {node}"
             yield plan.refuse("vmid", problem, f"To remove the job and keep them, run 'pvesr delete {job.id} --force'")
     for job_id, target in outlook.list_new_targets(view, plan.vmid).items():
@@ -90,9 +94,9 @@ def _takes_data_from(wanted: GuestOptions, volume: str) -> bool:
 def _choose_storages(view: ClusterView, node: str, own_storages: Collection[str]) -> Iterator[NodeStorage]:
     """A pool that was imported a moment ago does not count as active yet."""
     seen_shared = set()
-    for storage in sorted(view.listed_storages.values(), key=lambda storage: storage.node != node):
+    for storage in sorted(view.storages.listed.values(), key=lambda storage: storage.node != node):
         holds_guests = VM.content in storage.content or CONTAINER.content in storage.content
-        if not holds_guests or view.is_offline(storage.node) or storage.name in seen_shared:
+        if not holds_guests or view.nodes.is_offline(storage.node) or storage.name in seen_shared:
             continue
         if storage.is_active or storage.name in own_storages:
             if storage.is_shared:
@@ -106,7 +110,7 @@ def _find_volumes(view: ClusterView, storage: NodeStorage, vmid: str) -> list[st
     with contextlib.suppress(ConnectionLost):
         if VM.content not in storage.content:
             return list(_probe_volumes(view, storage, vmid))
-        for stored in view.find_volumes(storage.node, storage.name, VM.content):
+        for stored in view.storages.find_volumes(storage.node, storage.name, VM.content):
             volume = VolumeId.parse(stored.id)
             if volume and volume.owner == vmid and "-cloudinit" not in stored.id:
                 volumes.append(stored.id)
@@ -116,7 +120,7 @@ def _find_volumes(view: ClusterView, storage: NodeStorage, vmid: str) -> list[st
 def _probe_volumes(view: ClusterView, storage: NodeStorage, vmid: str) -> Iterator[str]:
     """Proxmox lists a volume without a guest as C(images), so a storage that is only for containers hides it."""
     for name in _guess_volume_names(storage.type, vmid):
-        if view.find_volume(storage.node, f"{storage.name}:{name}"):
+        if view.storages.find_volume(storage.node, f"{storage.name}:{name}"):
             yield f"{storage.name}:{name}"
 
 

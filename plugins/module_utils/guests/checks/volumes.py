@@ -43,7 +43,7 @@ def is_unlimited(disk: Disk) -> bool:
 
 
 def _check_content_type(plan: GuestPlan, view: ClusterView, disk: Disk) -> Iterator[Finding]:
-    storage = view.get_settled_storage(disk.storage)
+    storage = view.storages.get_settled(disk.storage)
     if storage.is_known and not storage.takes(plan.kind):
         problem = f"{disk.storage} does not have the content type {plan.kind.content}"
         yield Finding("storage", problem, "Choose another storage, or add that type to its content")
@@ -55,19 +55,19 @@ def _check_new_volume(plan: GuestPlan, view: ClusterView, disk: Disk) -> Iterato
         yield Finding("source", "existing volumes cannot be attached", hint if plan.kind is VM else "")
     if disk.storage:
         yield from _check_content_type(plan, view, disk)
-    if plan.kind is CONTAINER and is_unlimited(disk) and view.get_settled_storage(disk.storage).needs_size:
-        yield Finding("size", f"{view.get_storage(disk.storage).title} has no volumes without a size limit")
+    if plan.kind is CONTAINER and is_unlimited(disk) and view.storages.get_settled(disk.storage).needs_size:
+        yield Finding("size", f"{view.storages.get(disk.storage).title} has no volumes without a size limit")
     # an import falls back to the format of the storage
     if not disk.format or disk.import_from or not disk.is_on_bus:
         return
-    storage = view.get_settled_storage(disk.storage)
+    storage = view.storages.get_settled(disk.storage)
     if storage.abilities and storage.abilities.checks_format and disk.format not in storage.abilities.formats:
         yield Finding("format", f"{storage.title} cannot hold {disk.format}", "Remove format")
 
 
 def _check_existing_volume(plan: GuestPlan, view: ClusterView, disk: Disk, old: Disk) -> Iterator[Finding]:
     if disk.storage != old.storage:
-        storage = view.get_settled_storage(disk.storage)
+        storage = view.storages.get_settled(disk.storage)
         yield from _check_content_type(plan, view, disk)
         if plan.kind is CONTAINER and is_unlimited(old) and storage.needs_size:
             hint = "Choose a ZFS storage"
@@ -75,11 +75,11 @@ def _check_existing_volume(plan: GuestPlan, view: ClusterView, disk: Disk, old: 
                 hint = "Set its size first, in a run without move_volumes"
             yield Finding("storage", f"a volume without a size limit cannot move to {storage.title}", hint)
     if disk.size != old.size and not _can_grow(plan, view, old, disk.storage):
-        yield Finding("size", f"{view.get_storage(disk.storage).title} cannot resize this kind of volume")
+        yield Finding("size", f"{view.storages.get(disk.storage).title} cannot resize this kind of volume")
 
 
 def _can_grow(plan: GuestPlan, view: ClusterView, old: Disk, storage: str) -> bool:
-    abilities = view.get_settled_storage(storage).abilities
+    abilities = view.storages.get_settled(storage).abilities
     return abilities is None or _find_format(plan, old) not in abilities.fixed_size
 
 
@@ -94,13 +94,13 @@ def _find_format(plan: GuestPlan, old: Disk) -> str:
 
 
 def _check_replication(plan: GuestPlan, view: ClusterView, disk: Disk) -> Iterator[Finding]:
-    if not disk.replicate or not view.list_jobs(plan.vmid):
+    if not disk.replicate or not view.replication.list_jobs(plan.vmid):
         return
     if disk.is_path:
         problem = f"the guest has a replication job, which cannot copy {disk.source}"
         yield Finding("", problem, "Set replicate: false for it")
         return
-    storage = view.get_settled_storage(disk.needed_storage)
+    storage = view.storages.get_settled(disk.needed_storage)
     if storage.breaks_replication:
         hint = "Choose a ZFS storage"
         if not disk.is_firmware_state:
@@ -109,12 +109,12 @@ def _check_replication(plan: GuestPlan, view: ClusterView, disk: Disk) -> Iterat
 
 
 def _check_conversion(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
-    if plan.existing and (snapshots := view.list_snapshots(plan.guest)):
+    if plan.existing and (snapshots := view.guests.list_snapshots(plan.guest)):
         yield plan.refuse("template", f"the guest has snapshots ({listed(snapshots)})", "Remove them first")
     if plan.kind is not CONTAINER:
         return
     for disk in plan.after.disks.values():
-        storage = view.get_settled_storage(disk.storage)
+        storage = view.storages.get_settled(disk.storage)
         if disk.is_path:
             problem = f"{disk.option} is a path of the node, which a template cannot have"
             yield plan.refuse("template", problem, "Set it on the clones instead")

@@ -54,7 +54,7 @@ class Downloads:
     def _await_earlier(self, node: str) -> None:
         """Wait for downloads that an earlier run has started. Whether they succeed, the directory tells."""
         worker = "ociregistrypull" if self._values.get("reference") else "download"
-        tasks = ClusterView(self._api).list_working_tasks(node, typefilter=worker)
+        tasks = ClusterView(self._api).tasks.list_working(node, typefilter=worker)
         await_tasks(self._api, [task for task in tasks if task.subject == self._download])
 
     def _start(self, node: str) -> str:
@@ -96,5 +96,5 @@ class Downloads:
 
 def file_names(api: Api, node: str, storage: str, kind: str | None) -> dict[str, str]:
     """Return the names of the files, each with its size and time."""
-    files = ClusterView(api).list_volumes(node, storage, kind)
+    files = ClusterView(api).storages.list_volumes(node, storage, kind)
     return {file.id.rpartition("/")[2]: f"{file.details.get('size')} {file.details.get('ctime')}" for file in files}

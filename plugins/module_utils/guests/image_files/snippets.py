@@ -155,7 +155,7 @@ def _read_copies(
     files = NodeFiles(api)
     copies: dict[str, dict[str, str]] = {}
     for node in storages.nodes(storage):
-        for snippet in storages.view.list_volumes(node, storage, "snippets"):
+        for snippet in storages.view.storages.list_volumes(node, storage, "snippets"):
             name = snippet.id.rpartition("/")[2]
             if re.fullmatch(_NAME, name) and (identities is None or f"{storage} {name}" in identities):
                 copies.setdefault(name, {})[node] = files.read(node, storages.path(storage, "snippets", name))

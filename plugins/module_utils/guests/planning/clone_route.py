@@ -131,7 +131,7 @@ class CloneRoute:
     def find_final_format(self, slot: str) -> str | None:
         """Return the format that a volume gets, or None for that of its original."""
         storage = self.find_final_storage(slot)
-        if not self.view.get_storage(storage).preferred_format:
+        if not self.view.storages.get(storage).preferred_format:
             return "raw"
         if not self.is_full:
             return "qcow2"
@@ -141,10 +141,12 @@ class CloneRoute:
 
     def select_local(self, storages: Iterable[str]) -> list[str]:
         """A storage that the same run has yet to define is not judged."""
-        return [name for name in storages if self.view.get_storage(name).is_local]
+        return [name for name in storages if self.view.storages.get(name).is_local]
 
     def is_usable(self, storage: str, node: str) -> bool:
-        return self.view.get_storage(storage).is_defined_for(node) and not self.view.is_only_elsewhere(node, storage)
+        return self.view.storages.get(storage).is_defined_for(node) and not self.view.storages.is_only_elsewhere(
+            node, storage
+        )
 
     @property
     def _has_to_be_full(self) -> bool:
@@ -161,16 +163,16 @@ class CloneRoute:
 
         Its answer includes the TPM state, which is never linked.
         """
-        template = self.view.guests.get(self.wanted.clone)
+        template = self.view.guests.by_vmid.get(self.wanted.clone)
         if "tpmstate0" in self.disk_storages or not (template and template.is_template):
             return True
-        return self.view.has_feature(template.on(self.source.node), "clone")
+        return self.view.guests.has_feature(template.on(self.source.node), "clone")
 
     def _list_disk_abilities(self) -> list[storage_types.Abilities]:
         """Even a linked clone copies the TPM state."""
         found = []
         for slot, storage in self.disk_storages.items():
-            abilities = self.view.get_storage(storage).abilities
+            abilities = self.view.storages.get(storage).abilities
             if abilities and slot != "tpmstate0":
                 found.append(abilities)
         return found
@@ -188,7 +190,7 @@ class CloneRoute:
         return disk
 
     def _takes_volumes(self, name: str) -> bool:
-        storage = self.view.get_storage(name)
+        storage = self.view.storages.get(name)
         if not storage.is_known:
             return True
         return storage.is_enabled_on(self.target) and storage.takes(self.kind) and self.is_usable(name, self.target)
@@ -199,7 +201,7 @@ class CloneRoute:
             return None
         if formats:
             return formats.pop()
-        return self.view.get_storage(storage).preferred_format
+        return self.view.storages.get(storage).preferred_format
 
     @property
     def _travels_raw(self) -> bool:
@@ -214,12 +216,12 @@ class CloneRoute:
         return any(map(self._has_qcow2_devices, self.select_local(first_storages)))
 
     def _receives_qcow2(self, storage: str | None) -> bool:
-        abilities = self.view.get_storage(storage or "").abilities
+        abilities = self.view.storages.get(storage or "").abilities
         return abilities is not None and storage_types.QCOW2 in abilities.streamed
 
     def _has_qcow2_devices(self, storage: str | None) -> bool:
         """Return whether a storage keeps qcow2 on block devices, as LVM with volume chains does."""
-        abilities = self.view.get_storage(storage or "").abilities
+        abilities = self.view.storages.get(storage or "").abilities
         return abilities is not None and storage_types.QCOW2 in abilities.formats and not self._receives_qcow2(storage)
 
 

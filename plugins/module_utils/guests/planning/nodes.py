@@ -55,7 +55,7 @@ def _keep_planned_nodes(
 ) -> None:
     """A clone stays beside its source, unless that node is in maintenance."""
     for plan in plans:
-        node, source = request.planned_nodes.get(plan.vmid), view.guests.get(plan.wanted.clone)
+        node, source = request.planned_nodes.get(plan.vmid), view.guests.by_vmid.get(plan.wanted.clone)
         is_beside_source = plan.wanted.clone and not (source and source.node in view.maintenance)
         if not node or plan.wanted.node or is_beside_source:
             continue
@@ -70,7 +70,7 @@ def _keep_planned_nodes(
 
 def _find_objection(plan: GuestPlan, view: ClusterView, node: str) -> str:
     """Return why a node cannot take a new guest. If the others lack the same, the checks of the guest say more."""
-    if node not in view.nodes and node not in view.planned.joining:
+    if node not in view.nodes.by_name and node not in view.planned.joining:
         return f"{node} is not a member of the cluster"
     needs = _list_needs(plan)
     lacks = [obstacle for obstacle in list_obstacles(view, needs, node) if obstacle.is_certain]
@@ -91,13 +91,13 @@ def _list_needs(plan: GuestPlan) -> Needs:
 
 def _divert_clones(plans: Sequence[GuestPlan], view: ClusterView, choice: NodeChoice) -> None:
     """Choose a node for the clones of a guest on a node in maintenance. That requires shared storages."""
-    shared = {storage.name for storage in view.listed_storages.values() if storage.is_shared}
+    shared = {storage.name for storage in view.storages.listed.values() if storage.is_shared}
     placement = Placement(view, view.maintenance)
     for plan in plans:
-        source = view.guests.get(plan.wanted.clone)
+        source = view.guests.by_vmid.get(plan.wanted.clone)
         if plan.vmid in choice.nodes or source is None or source.node not in view.maintenance:
             continue
-        config = view.read_config(source)
+        config = view.guests.read_config(source)
         storages = config.list_data_storages()
         if plan.wanted.storage and (plan.wanted.full or not config.is_template):
             storages.add(plan.wanted.storage)
@@ -122,12 +122,12 @@ def _choose_node(plan: GuestPlan, view: ClusterView, placement: Placement) -> st
 
 def _has_storages(view: ClusterView, names: Collection[str], node: str) -> bool:
     if node in view.planned.joining:
-        return all(view.get_settled_storage(name).is_enabled_on(node) for name in names)
-    return all((node, name) in view.listed_storages for name in names)
+        return all(view.storages.get_settled(name).is_enabled_on(node) for name in names)
+    return all((node, name) in view.storages.listed for name in names)
 
 
 def _has_files(view: ClusterView, volumes: Collection[str], node: str) -> bool:
-    return all(volume in view.find_files_like(node, volume) for volume in volumes)
+    return all(volume in view.storages.find_files_like(node, volume) for volume in volumes)
 
 
 def _place_on_node(plan: GuestPlan, node: str, placement: Placement) -> Iterator[Finding]:

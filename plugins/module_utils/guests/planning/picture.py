@@ -99,8 +99,10 @@ def _list_allocations(plan: GuestPlan, view: ClusterView) -> Iterator[Allocation
 
 def _list_copies(source: str, route: CloneRoute, slot: str, volume: Allocation) -> Iterator[Allocation]:
     """A full clone that takes a detour first needs room beside its source."""
-    guest, home = route.view.guests.get(source), route.source.node
-    stored = route.view.read_config(guest, current=True).disks if guest and route.view.is_online(home) else {}
+    guest, home = route.view.guests.by_vmid.get(source), route.source.node
+    stored = (
+        route.view.guests.read_config(guest, current=True).disks if guest and route.view.nodes.is_online(home) else {}
+    )
     if slot in stored:
         volume = replace(volume, original=(home, stored[slot].volume))
     yield volume

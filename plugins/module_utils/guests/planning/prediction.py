@@ -81,8 +81,8 @@ def predict_new_guests(
 def add_clone_source(
     definition: GuestDefinition, plan: GuestPlan, planned: Mapping[str, Change], view: ClusterView
 ) -> GuestPlan:
-    source = view.guests.get(plan.wanted.clone)
-    if source and source.kind is definition.kind and view.is_offline(source.node):
+    source = view.guests.by_vmid.get(plan.wanted.clone)
+    if source and source.kind is definition.kind and view.nodes.is_offline(source.node):
         return replace(plan, source=CloneSource(source.vmid, GuestOptions(node=source.node)))
     values = read_planned_source(definition, plan.wanted.clone, planned, view)
     return replace(plan, source=CloneSource(plan.wanted.clone, parse_options(values)))
@@ -95,12 +95,12 @@ def read_planned_source(
 
     They only have C(running) if this run starts or stops it, and lack pending changes, which a clone does not get.
     """
-    change, source = planned.get(vmid), view.guests.get(vmid)
+    change, source = planned.get(vmid), view.guests.by_vmid.get(vmid)
     if source is None or source.kind is not definition.kind:
         if change and change.wanted:
             return change.wanted.values
         return {}
-    config = view.read_config(source, current=True)
+    config = view.guests.read_config(source, current=True)
     values = add_formats(definition, parse_guest(definition, vmid, config.settings))
     if change:
         values |= {**change.to_set, **dict.fromkeys(change.to_unset)}
@@ -127,14 +127,14 @@ def predict_clone(
 
 
 def _can_read(definition: GuestDefinition, vmid: str, view: ClusterView) -> bool:
-    guest = view.guests.get(vmid)
-    return guest is not None and guest.kind is definition.kind and not view.is_offline(guest.node)
+    guest = view.guests.by_vmid.get(vmid)
+    return guest is not None and guest.kind is definition.kind and not view.nodes.is_offline(guest.node)
 
 
 def _predict_import(definition: GuestDefinition, values: Values, view: ClusterView) -> Values:
     wanted, source = parse_options(values), get_table(values, "source")
     try:
-        description = view.describe_import(wanted.node, str(source["volume"]))
+        description = view.storages.describe_import(wanted.node, str(source["volume"]))
     except ApiError:
         # the check of imports reports it
         return {}

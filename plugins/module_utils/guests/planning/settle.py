@@ -57,14 +57,14 @@ def settle_items(
 def list_template_names(kind: GuestKind, items: Sequence[Wanted], view: ClusterView) -> dict[str, str]:
     """Return by VMID the templates of one kind, in the cluster or among the items."""
     names = {}
-    for vmid in sorted(view.guests):
-        guest = view.guests[vmid]
+    for vmid in sorted(view.guests.by_vmid):
+        guest = view.guests.by_vmid[vmid]
         if guest.kind is not kind:
             continue
         if guest.name and guest.is_template:
             names[vmid] = guest.name
-        elif not guest.name and not view.is_offline(guest.node):
-            config = view.read_config(guest)
+        elif not guest.name and not view.nodes.is_offline(guest.node):
+            config = view.guests.read_config(guest)
             if config.name and config.is_template:
                 names[vmid] = config.name
     for item in items:
@@ -144,7 +144,7 @@ def _settle_tags(item: Wanted, guest: Present | None, view: ClusterView) -> Want
     """Proxmox stores tags in lower case, unless the datacenter options say otherwise."""
     tags = list(get_list(item.values, "tags"))
     lower_case = list(map(str.lower, tags))
-    if tags == lower_case or get_switch(view.read_option("tag-style"), "case-sensitive"):
+    if tags == lower_case or get_switch(view.datacenter.read_option("tag-style"), "case-sensitive"):
         return item
     if guest and tags == select_own_tags(TAGS.read(guest.raw.get("tags", "")) or []):
         # a guest that has the tags as they are written keeps them

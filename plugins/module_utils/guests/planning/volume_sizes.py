@@ -61,7 +61,7 @@ def _has_room(kind: GuestKind, old: Disk, size: str, view: ClusterView) -> bool:
     noted, wanted = number_of_bytes(old.size), number_of_bytes(size)
     if not noted < wanted <= rounded_up(noted, max(UNITS)):
         return False
-    abilities = view.get_settled_storage(old.storage).abilities
+    abilities = view.storages.get_settled(old.storage).abilities
     return abilities is not None and wanted <= abilities.allocated(noted, kind.type)
 
 

@@ -50,14 +50,14 @@ def read_guests(
 ) -> Iterator[Values]:
     """Yield a row for each of these guests, or for all that can be read. The raw lines of a container take a call."""
     view, listed = ClusterView(api), []
-    for guest in view.guests.values():
+    for guest in view.guests.by_vmid.values():
         if guest.kind is definition.kind and guest.vmid not in except_vmids and (vmids is None or guest.vmid in vmids):
             listed.append(guest)
     if vmids is not None:
-        require_online(view, listed)
+        require_online(view.nodes, listed)
     reader = _Reader(api, definition, with_lxc_lines=with_lxc_lines)
     for guest in listed:
-        if not view.is_offline(guest.node) and (row := reader.follow_guest(guest)):
+        if not view.nodes.is_offline(guest.node) and (row := reader.follow_guest(guest)):
             yield row
 
 
@@ -78,7 +78,7 @@ class _Reader:
         except ApiError as error:
             if "does not exist" not in error.reason:
                 raise
-        guest = ClusterView(self._api).guests.get(listed.vmid, listed)
+        guest = ClusterView(self._api).guests.by_vmid.get(listed.vmid, listed)
         if guest.kind is not listed.kind or guest.node == listed.node:
             return None
         self._running_by_node.pop(guest.node, None)
@@ -111,7 +111,7 @@ class _Reader:
 
     def _is_running(self, guest: Guest) -> bool:
         if guest.node not in self._running_by_node:
-            running = ClusterView(self._api).list_running_on(guest.node, [guest.kind])
+            running = ClusterView(self._api).guests.list_running_on(guest.node, [guest.kind])
             self._running_by_node[guest.node] = {one.vmid for one in running}
         return guest.vmid in self._running_by_node[guest.node]
 
@@ -134,7 +134,7 @@ class _Reader:
         return row
 
     def _list_creating_tasks(self, guest: Guest) -> Iterator[Task]:
-        for task in ClusterView(self._api).list_working_tasks(guest.node):
+        for task in ClusterView(self._api).tasks.list_working(guest.node):
             # the task of a clone has the VMID of its source
             if task.subject == guest.vmid or task.action == "clone":
                 yield task

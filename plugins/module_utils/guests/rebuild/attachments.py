@@ -74,14 +74,14 @@ class Attachments:
 
     def read(self, guest: Present) -> Ties:
         options, view = parse_options(guest.values), ClusterView(self.api)
-        ties = Ties(options.list_mac_addresses(), view.guests[self.vmid].pool, ha=self._read_ha_resource())
+        ties = Ties(options.list_mac_addresses(), view.guests.by_vmid[self.vmid].pool, ha=self._read_ha_resource())
         for slot, nic in options.nics.items():
             ties.filtered[slot] = bool(nic.firewall)
         ties.firewall = (self.machine.read_bytes(self._firewall) or b"").decode("latin-1")
         ties.permissions = [row for row in self.api.get("/access/acl") if row["path"] == f"/vms/{self.vmid}"]
         if self.machine.read("/etc/pve/sdn/subnets.cfg"):
             ties.addresses = [row for row in self.api.get(_IPAM) if _get_mac(row) in map(str.upper, ties.macs.values())]
-        for job in view.list_jobs(self.vmid):
+        for job in view.replication.list_jobs(self.vmid):
             if not job.leaving:
                 ties.replication.append({key: job.settings[key] for key in _JOB if key in job.settings})
         return ties
@@ -110,7 +110,7 @@ class Attachments:
 
     def leave_replication(self, node: str) -> None:
         """A job fails on a new volume with the name of an old replica, and a failover would start the old data."""
-        jobs = ClusterView(self.api).list_jobs(self.vmid)
+        jobs = ClusterView(self.api).replication.list_jobs(self.vmid)
         runs.pause(self.api, [job.id for job in jobs if job.enabled])
         runs.await_idle(self.api, node, [int(self.vmid)], self.api.patience)
         for replica in self.list_replicas(node):
@@ -127,7 +127,7 @@ class Attachments:
         self._restore_interfaces(ties, options, GuestState.from_row(guest.raw))
         self._restore_addresses(ties, options)
         self._restore_firewall(ties)
-        if ties.pool and not ClusterView(self.api).guests[self.vmid].pool:
+        if ties.pool and not ClusterView(self.api).guests.by_vmid[self.vmid].pool:
             with self._unless_obsolete(f"its pool {ties.pool}"):
                 self.api.put("/pools", poolid=ties.pool, vms=self.vmid)
         for row in ties.permissions:
@@ -138,7 +138,7 @@ class Attachments:
     def restore_replication(self, ties: Ties, node: str) -> None:
         if not ties.replication:
             return
-        existing = {job.id for job in ClusterView(self.api).list_jobs(self.vmid)}
+        existing = {job.id for job in ClusterView(self.api).replication.list_jobs(self.vmid)}
         for job in ties.replication:
             if job["id"] not in existing:
                 with self._unless_obsolete(f"the replication job {job['id']}"):
@@ -218,7 +218,7 @@ class Attachments:
             self.warn(f"Guest {self.vmid} does not get back {what}: {error.reason}.")
 
     def _read_ha_resource(self) -> Row:
-        row = ClusterView(self.api).ha_resources.get(self._sid, {})
+        row = ClusterView(self.api).ha.resources.get(self._sid, {})
         return {key: value for key, value in row.items() if key not in ("digest", "type", "errors")}
 
     @property

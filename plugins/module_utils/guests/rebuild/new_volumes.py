@@ -87,7 +87,7 @@ def _list_imported_volumes(plan: GuestPlan, view: ClusterView) -> dict[str, NewV
     if source is None:
         return volumes
     with contextlib.suppress(ApiError):
-        disks = get_table(view.describe_import(plan.wanted.node, source.volume), "disks")
+        disks = get_table(view.storages.describe_import(plan.wanted.node, source.volume), "disks")
         for slot in disks:
             storage = plan.wanted.drives.get(slot, Disk(slot)).storage or source.storage
             volumes[f"disks.{slot}"] = NewVolume(storage, original=get_number(get_table(disks, slot), "size") or 0)
@@ -99,7 +99,7 @@ def _measure_image(view: ClusterView, node: str, disk: Disk) -> NewVolume:
     if not find_storage(image) or ".ova/" in image or image in view.planned.images:
         return volume
     try:
-        stored = view.read_volume(node, image)
+        stored = view.storages.read_volume(node, image)
     except ApiError as error:
         if error.status == HTTPStatus.INTERNAL_SERVER_ERROR and ":import/" in image:
             volume.error = f"cannot read {image} on {node}: {error.reason}"
@@ -121,7 +121,7 @@ def check_storages(
 ) -> Iterator[Finding]:
     """C(space) has what the earlier rebuilds of the run take."""
     guest = rebuild.guest
-    enabled = view.read_storages_on(guest.node)
+    enabled = view.storages.read_on(guest.node)
     last_options: dict[str, str] = {}
     for option, volume in volumes.items():
         last_options[volume.storage] = option
@@ -142,7 +142,7 @@ def check_storages(
 def _check_space(
     rebuild: Rebuild, storage: NodeStorage, volumes: Iterable[NewVolume], view: ClusterView, space: FreeSpace
 ) -> Iterator[Finding]:
-    abilities = view.get_storage(storage.name).abilities
+    abilities = view.storages.get(storage.name).abilities
     reserves = abilities is not None and abilities.reserves_for(rebuild.entry.kind)
     needed = 0
     for volume in volumes:
@@ -152,7 +152,7 @@ def _check_space(
             needed += volume.data
         elif not volume.is_linked:
             needed += max(volume.size, volume.original)
-    for old in view.list_volumes(storage.node, storage.name, vmid=rebuild.item.key):
+    for old in view.storages.list_volumes(storage.node, storage.name, vmid=rebuild.item.key):
         if old.id in rebuild.volumes and old.used and not reserves:
             space.release(storage, old.used)
         elif old.id in rebuild.volumes:

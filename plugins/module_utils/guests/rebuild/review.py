@@ -96,10 +96,10 @@ def _read_clone_source(
     """Return its options with its C(node), and its lock. The checks of a new guest name one that cannot be read."""
     if vmid in creations:
         return creations[vmid].goal.values, None
-    source = view.guests.get(vmid)
-    if source is None or source.kind is not definition.kind or view.is_offline(source.node):
+    source = view.guests.by_vmid.get(vmid)
+    if source is None or source.kind is not definition.kind or view.nodes.is_offline(source.node):
         return {}, None
-    settings = view.read_config(source, current=True).settings
+    settings = view.guests.read_config(source, current=True).settings
     return {**parse_guest(definition, vmid, settings).values, "node": source.node}, settings.get("lock")
 
 

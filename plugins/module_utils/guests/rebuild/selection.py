@@ -140,7 +140,7 @@ class Selection:
             request=_get_request(item),
         )
         volumes = volume_users.list_owned_volumes(view, guest)
-        snapshots = view.list_snapshots(guest)
+        snapshots = view.guests.list_snapshots(guest)
         clones = volume_users.list_linked_clones(view, guest.node, volumes)
         return Rebuild(item, entry, present, volumes=volumes, snapshots=snapshots, clones=clones)
 
@@ -193,19 +193,19 @@ class Selection:
 
     @cached_property
     def _online_nodes(self) -> set[str]:
-        return set(ClusterView(self._api).online_nodes)
+        return set(ClusterView(self._api).nodes.online)
 
     def _list_successful_tasks(self, entry: Entry, guest: Guest) -> set[str]:
         """Return the types of the guest's tasks that have succeeded since its rebuild began."""
         types: set[str] = set()
         for node in self._online_nodes & {entry.node, guest.node}:
-            tasks = ClusterView(self._api).list_tasks(node, vmid=guest.vmid, since=entry.since, limit=9999)
+            tasks = ClusterView(self._api).tasks.list_all(node, vmid=guest.vmid, since=entry.since, limit=9999)
             types.update(task.type for task in tasks if task.has_succeeded)
         return types
 
     def _list_tasks(self, node: str, vmid: str) -> list[Task]:
         """The task of a killed run goes on. The state tells how it has ended."""
-        tasks = ClusterView(self._api).list_working_tasks(node, vmid=vmid)
+        tasks = ClusterView(self._api).tasks.list_working(node, vmid=vmid)
         return [task for task in tasks if task.type in self._definition.workers]
 
 

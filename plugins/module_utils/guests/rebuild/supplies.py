@@ -31,7 +31,7 @@ def check_bridges(rebuild: Rebuild, plan: GuestPlan, source: GuestOptions, view:
         bridges["source.bridge"] = plan.wanted.source.bridge
     known = {*view.planned.vnets, *_list_bridges(parse_options(rebuild.old.values)).values()}
     if not known.issuperset(bridges.values()):
-        known.update(view.read_bridges(node))
+        known.update(view.nodes.read_bridges(node))
     for option, bridge in bridges.items():
         if bridge not in known:
             yield Finding(
@@ -49,7 +49,7 @@ def check_snippets(guest: GuestOptions, view: ClusterView) -> Iterator[Finding]:
         for storage, name in re.findall(r"([\w.-]+):snippets/([^,]+)", text):
             if f"{storage} {name}" in view.planned.snippets:
                 continue
-            stored = view.list_volumes(guest.node, storage, "snippets")
+            stored = view.storages.list_volumes(guest.node, storage, "snippets")
             names = [snippet.id.partition("/")[2] for snippet in stored]
             if name not in names:
                 yield Finding(option, f"{missing('snippet', name, names)} on {guest.node}", pending=True)
@@ -78,7 +78,7 @@ def check_mappings(guest: GuestOptions, view: ClusterView) -> Iterator[Finding]:
     for slot, device in guest.passthrough.items():
         if not device.mapping or f"{device.mapping_type}:{device.mapping}" in view.planned.mappings:
             continue
-        names = view.list_mappings(guest.node, device.mapping_type)
+        names = view.nodes.list_mappings(guest.node, device.mapping_type)
         key = "mapping"
         if device.option == "virtiofs":
             key = "dirid"

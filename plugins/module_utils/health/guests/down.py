@@ -64,12 +64,12 @@ def _read_waiting_guests(survey: Survey, node: str) -> dict[str, losses.Affected
 
 def was_running(view: ClusterView, guest: Guest) -> bool | None:
     """Return None if nothing tells."""
-    settings = view.read_settings(guest)
+    settings = view.guests.read_settings(guest)
     if settings.is_template or settings.lock == "suspended" or guest.ha_state in ("stopped", "disabled"):
         return False
     if guest.status != "unknown":
         return guest.status != "stopped"
-    task = last_power_task(one for one in view.cluster_tasks if one.node == guest.node and guest.vmid in one.vmids)
+    task = last_power_task(one for one in view.tasks.of_cluster if one.node == guest.node and guest.vmid in one.vmids)
     if task:
         return task.action in STARTS and not task.has_failed
     if guest.ha_state not in ("", "ignored") or get_switch(settings.settings, "onboot"):

@@ -30,7 +30,9 @@ def read(
 ) -> dict[str, Any]:
     """Of those that run on this node. The key is None if a guest does not reveal it."""
     keys, warnings = [], []
-    for guest in ClusterView(Api(client)).list_running_on(node, map(KINDS.__getitem__, _kinds(machine, node, vmids))):
+    for guest in ClusterView(Api(client)).guests.list_running_on(
+        node, map(KINDS.__getitem__, _kinds(machine, node, vmids))
+    ):
         vmid = int(guest.vmid)
         if vmid not in vmids:
             continue

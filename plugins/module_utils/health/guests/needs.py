@@ -35,7 +35,7 @@ def list_stale_mappings(survey: Survey, lacks: Sequence[Lack]) -> Iterator[Stale
     """HA or a drain may bring a guest that uses one. A USB device may well be plugged into only one of its nodes."""
     if re.search(rf"\bnode={re.escape(survey.node)}(?![\w-])", survey.machine.read("/etc/pve/mapping/pci.cfg") or ""):
         reported = {lack.name for lack in lacks if lack.kind == "pci-mapping"}
-        for name, reason in sorted(survey.view.check_mappings(survey.node, "pci").items()):
+        for name, reason in sorted(survey.view.nodes.check_mappings(survey.node, "pci").items()):
             if name not in reported:
                 yield StaleMapping(name, reason)
 
@@ -56,12 +56,12 @@ def _describe(survey: Survey, kind: str, name: str) -> str:
 
 
 def _describe_mapping(survey: Survey, mapping_type: str, name: str) -> str:
-    if name not in survey.view.list_mappings(survey.node, mapping_type):
+    if name not in survey.view.nodes.list_mappings(survey.node, mapping_type):
         return "has no entry for this node"
     if mapping_type == "dir" and survey.probe.is_watch:
         # on a mount that hangs, each round would cost the API a worker
         return ""
-    reason = survey.view.check_mappings(survey.node, mapping_type).get(name)
+    reason = survey.view.nodes.check_mappings(survey.node, mapping_type).get(name)
     return f"does not match this node ({reason})" if reason else ""
 
 
@@ -108,4 +108,4 @@ def _has_bridge(survey: Survey, name: str) -> bool:
     """Proxmox calls every VNet of the node active. The checks of SDN find one that the kernel lacks."""
     if survey.machine.lstat(f"/sys/class/net/{name}") is not None:
         return True
-    return bool(survey.view.read_bridges(survey.node).get(name, {}).get("active"))
+    return bool(survey.view.nodes.read_bridges(survey.node).get(name, {}).get("active"))

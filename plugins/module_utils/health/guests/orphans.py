@@ -53,7 +53,7 @@ class _Users:
                 return True
         elif wanted in (self._mentioned_anywhere if storage.is_shared else self._mentioned_here):
             return True
-        return survey.view.is_kept(survey.node, volume.text) or self._is_in_transit(volume.owner, owner)
+        return survey.view.replication.is_kept(survey.node, volume.text) or self._is_in_transit(volume.owner, owner)
 
     def _is_in_transit(self, vmid: str, owner: Guest | None) -> bool:
         """A migration, a restore, a clone and a backup with fleecing create volumes before a file names them."""
@@ -85,4 +85,6 @@ class _Users:
     @cached_property
     def _replicated_here(self) -> set[str]:
         """After a failover, a job still has the guest's old node as its source."""
-        return {str(job.vmid) for job in self._survey.view.jobs if self._survey.node in (job.target, job.source)}
+        return {
+            str(job.vmid) for job in self._survey.view.replication.jobs if self._survey.node in (job.target, job.source)
+        }

@@ -27,7 +27,7 @@ _OVERDUE_SECONDS = 3600
 
 
 def read(survey: Survey) -> Iterator[object]:
-    jobs = survey.view.list_jobs_on(survey.node)
+    jobs = survey.view.replication.list_jobs_on(survey.node)
     paused = losses.read(survey.machine).list_held_paths()
     list_volumes = cache(partial(_list_volumes, survey))
     # the jobs of a node run one after the other
@@ -97,6 +97,6 @@ def _list_volumes(survey: Survey, node: str, storage: str) -> set[str] | None:
         return None
     try:
         with survey.probe.client.limited_to(LISTING_SECONDS):
-            return {split_volume(volume.id)[-1] for volume in survey.view.list_volumes(node, storage)}
+            return {split_volume(volume.id)[-1] for volume in survey.view.storages.list_volumes(node, storage)}
     except ProxmoxError:
         return None

@@ -53,7 +53,7 @@ def _read_statuses(survey: Survey) -> dict[str, str]:
         if not any(_is_in_doubt(survey, guest, statuses[guest.vmid]) for guest in survey.own if guest.kind is kind):
             continue
         options = {"full": 1} if kind is VM else {}
-        for guest in survey.view.list_guests_on(survey.node, [kind], **options):
+        for guest in survey.view.guests.list_on(survey.node, [kind], **options):
             # a QEMU that is too busy to answer leaves out its own status
             if guest.qemu_status or guest.status != "running" or statuses.get(guest.vmid) not in HALTS:
                 statuses[guest.vmid] = guest.qemu_status or guest.status
@@ -140,7 +140,7 @@ def _explain_stop(survey: Survey, guest: Guest, *, at_boot: bool) -> tuple[Stop,
 def _was_there_at_boot(survey: Survey, guest: Guest) -> bool:
     """A clone, or a guest that has arrived while it was off, has no task of its own, but a new file."""
     if not survey.tasks:
-        return not any(guest.vmid in task.vmids for task in survey.view.cluster_tasks)
+        return not any(guest.vmid in task.vmids for task in survey.view.tasks.of_cluster)
     # without this task, the archive may also have dropped the one that has stopped the guest
     boot = next((task for task in survey.tasks if task.action == "startall"), None)
     file = survey.machine.lstat(guest.config_file)

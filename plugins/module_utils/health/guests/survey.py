@@ -25,7 +25,11 @@ class Survey:
         # the watch needs all resources anyway
         if probe.is_watch or probe.may_have_offline_nodes:
             self.offline = capacity.offline(map(dict, self.view.resources))
-        self.guests, self.text, self.settings = self.view.guests, self.view.read_file, self.view.read_settings
+        self.guests, self.text, self.settings = (
+            self.view.guests.by_vmid,
+            self.view.guests.read_file,
+            self.view.guests.read_settings,
+        )
 
     def has_changed(self, guest: Guest) -> bool:
         """Return whether a task has worked on it since its file was read, so that a finding may be outdated."""
@@ -54,7 +58,7 @@ class Survey:
         """Those of this node since it has started, the oldest first."""
         since = int(self.machine.boot_time())
         return sorted(
-            reversed(self.view.list_tasks(self.node, since=since, limit=_MOST_TASKS)), key=lambda task: task.began
+            reversed(self.view.tasks.list_all(self.node, since=since, limit=_MOST_TASKS)), key=lambda task: task.began
         )
 
     @cached_property
@@ -74,7 +78,7 @@ class Survey:
 
     @cached_property
     def working_elsewhere(self) -> list[Task]:
-        others = (task for task in self.view.cluster_tasks if task.node not in (self.node, *self.offline))
+        others = (task for task in self.view.tasks.of_cluster if task.node not in (self.node, *self.offline))
         return [task for task in others if task.is_working]
 
     def is_busy(self, guest: Guest) -> bool:

@@ -92,7 +92,7 @@ class Contents:
             if names.issuperset(expected) and (expected or not Storage(storage, definition).is_shared):
                 return names
         with survey.probe.client.limited_to(LISTING_SECONDS):
-            volumes = survey.view.list_volumes(survey.node, storage)
+            volumes = survey.view.storages.list_volumes(survey.node, storage)
         for volume in volumes:
             # the parent of a file may be a snapshot, which in turn needs the base
             if definition["type"] not in _DIRECTORIES or not volume.details.get("parent"):

@@ -37,7 +37,7 @@ def with_reasons(probe: Probe) -> list[StorageInfo]:
 def _ask(probe: Probe, storage: str, seconds: float) -> str:
     try:
         with probe.client.limited_to(seconds):
-            probe.view.list_volumes(probe.name, storage, "snippets")
+            probe.view.storages.list_volumes(probe.name, storage, "snippets")
     except ApiError as error:
         if error.status == 500:
             return " ".join(error.reason.removeprefix(f"{storage}: ").split()).rstrip(".!")

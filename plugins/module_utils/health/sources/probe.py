@@ -122,7 +122,7 @@ class Probe:
     @cached_property
     def definitions(self) -> dict[str, Data]:
         """The storages of the cluster by name."""
-        return {name: storage.settings for name, storage in self.view.storages.items()}
+        return {name: storage.settings for name, storage in self.view.storages.by_name.items()}
 
     @cached_property
     def hanging(self) -> list[StorageInfo]:

@@ -110,7 +110,7 @@ class NodeRemoval:
             self._ledger.make(change, partial(self._give_up, guest, stash))
 
     def _give_up(self, guest: Guest, stash: ConfigStash) -> None:
-        if guest.sid in self._outage.view.fresh().ha_resources:
+        if guest.sid in self._outage.view.fresh().ha.resources:
             ha.take(self._outage.api, guest.sid)
             self._outage.api.delete(f"{HA_RESOURCES}/{guest.sid}")
         stash.archive(guest.vmid, guest.config_file)

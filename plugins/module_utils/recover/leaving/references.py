@@ -55,18 +55,18 @@ def find(api: Api, node: str, places: Mapping[int, str], *, drops_storages: bool
 def _replication(api: Api, node: str, places: Mapping[int, str]) -> Iterator[Edit | Finding]:
     """No replica is deleted: those on the node are lost with it, and those of its guests are the last copies."""
     view = ClusterView(api)
-    for job in view.jobs:
+    for job in view.replication.jobs:
         # a job to a third node goes on: Proxmox corrects its source (PVE/ReplicationState.pm, job_status)
         pointless = job.source == node and places.get(job.vmid) in (None, job.target)
         if job.target != node and not pointless:
             continue
         yield Edit(f"replication job {job.id}", "delete", f"{JOBS}/{job.id}", {"force": True})
-        if job.vmid not in places and (volumes := view.find_replica_volumes(job.target, job.vmid)):
+        if job.vmid not in places and (volumes := view.replication.find_replica_volumes(job.target, job.vmid)):
             yield staying(view, job.target, volumes, f"it is the last copy of guest {job.vmid}")
 
 
 def _storages(api: Api, node: str, drops_own: bool) -> Iterator[Edit | Finding]:
-    for name, storage in ClusterView(api).storages.items():
+    for name, storage in ClusterView(api).storages.by_name.items():
         if drops_own and storage.nodes == [node] and not storage.is_shared:
             yield Edit(f"storage {name}", "delete", f"/storage/{name}")
         else:

@@ -96,7 +96,7 @@ class Removal:
         self.daemons = Daemons(ceph, self.node) if ceph else None
         self.view = ClusterView(api, machine)
         # by VMID, the node that each guest will be on
-        self.places = {int(vmid): guest.node for vmid, guest in self.view.guests.items()}
+        self.places = {int(vmid): guest.node for vmid, guest in self.view.guests.by_vmid.items()}
         self.edits: list[references.Edit] = []
 
     @property
@@ -159,7 +159,7 @@ class Removal:
             yield Finding("", "the cluster has a QDevice", hint, warning=True)
 
     def _of_guests(self) -> Iterator[Finding]:
-        guests = [guest for guest in self.view.guests.values() if guest.node == self.node]
+        guests = [guest for guest in self.view.guests.by_vmid.values() if guest.node == self.node]
         known = {guest.config_file for guest in guests}
         for path in sorted(set(self._configs()) - known):
             yield Finding("", f"{path} is the configuration of a guest", "Move it to another node or out of /etc/pve")

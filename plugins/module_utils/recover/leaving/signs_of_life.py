@@ -87,9 +87,9 @@ def of_ceph(ceph: Ceph, node: str) -> Iterator[str]:
 
 def of_images(view: ClusterView, guest: Guest) -> Iterator[Watcher]:
     """Yield the clients that have an RBD image of a guest open. Raises ProxmoxError if Ceph does not tell."""
-    config = view.read_settings(guest)
+    config = view.guests.read_settings(guest)
     for disk in config.disks.values():
-        storage = view.get_storage(disk.storage)
+        storage = view.storages.get(disk.storage)
         # the clones of a template have its images open
         if storage.type == "rbd" and not config.is_template:
             for address in _list_watchers(view.machine, storage, disk.volume):

@@ -81,7 +81,7 @@ class NodeRecover(OnCluster):
         outage.is_ceph_silent = fenced.is_ceph_silent
         if fenced.is_ceph_silent and module.check_mode and request.remove:
             outage.reviving_storages, fenced.unproven = (
-                {one.name for one in outage.view.list_ceph_storages("rbd", "cephfs")},
+                {one.name for one in outage.view.storages.list_of_ceph("rbd", "cephfs")},
                 {},
             )
         with opened(module, api, machine, f"recovery of {', '.join(request.nodes)}", alone=True) as session:

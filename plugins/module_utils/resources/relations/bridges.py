@@ -36,7 +36,7 @@ def has_unlisted(view: ClusterView, node: str, bridge: str) -> bool | None:
         return False
     if bridge in _list_included(view):
         return True
-    return False if links or view.read_bridges(node) else None
+    return False if links or view.nodes.read_bridges(node) else None
 
 
 def list_known(view: ClusterView) -> set[str] | None:
@@ -44,12 +44,12 @@ def list_known(view: ClusterView) -> set[str] | None:
     known = set(view.planned.vnets)
     for names in (*view.planned.interfaces.values(), *view.planned.links.values()):
         known.update(names)
-    for node in view.online_nodes:
+    for node in view.nodes.online:
         try:
-            known.update(view.read_bridges(node))
+            known.update(view.nodes.read_bridges(node))
         except ProxmoxError:
             return None
-    return known if len(view.online_nodes) == len(view.nodes) else None
+    return known if len(view.nodes.online) == len(view.nodes.by_name) else None
 
 
 @lru_cache(maxsize=_MOST_NODES)
@@ -57,7 +57,7 @@ def _read_links(view: ClusterView, node: str) -> dict[str, bool]:
     """Return for each interface whether guests may be able to connect to it."""
     if view.machine.has_proxmox:
         with contextlib.suppress(ProxmoxError, ValueError):
-            output = run_on_member(view.machine, node, view.addresses.get(node), IP_ADDRESS)
+            output = run_on_member(view.machine, node, view.nodes.addresses.get(node), IP_ADDRESS)
             return {link["ifname"]: _may_be_bridge(link) for link in json.loads(output) if link}
     return {}
 

@@ -93,7 +93,7 @@ class LiveState:
         self._silent: set[str] = forecast.silent
 
     def nodes(self) -> set[str]:
-        return {*self.view.nodes, *self._forecast.joining}
+        return {*self.view.nodes.by_name, *self._forecast.joining}
 
     def guest(self, vmid: str) -> KnownGuest | None:
         if vmid in self._forecast.guests:
@@ -108,39 +108,39 @@ class LiveState:
         config = self._find_config(vmid, current=None if with_power else True)
         if config is None:
             return None
-        guest = self.view.guests[vmid]
+        guest = self.view.guests.by_vmid[vmid]
         if not with_power:
             return Picture.of_config(guest, config)
-        status = self._ask_node(guest.node, partial(self.view.read_status, guest))
+        status = self._ask_node(guest.node, partial(self.view.guests.read_status, guest))
         return Picture.of_config(guest, config, runs=status.is_running) if status else None
 
     def _find_config(self, vmid: str, *, current: bool | None = None) -> Section | None:
-        guest = self.view.guests.get(vmid)
+        guest = self.view.guests.by_vmid.get(vmid)
         if guest is None or vmid in self._forecast.unreadable:
             return None
-        config = self._ask_node(guest.node, partial(self.view.read_config, guest, current=current))
+        config = self._ask_node(guest.node, partial(self.view.guests.read_config, guest, current=current))
         if config is None:
             self._forecast.unreadable.add(vmid)
         return config
 
     def homes(self, vmid: str) -> set[str]:
-        guest = self.pictures[vmid].guest if vmid in self.pictures else self.view.guests.get(vmid)
+        guest = self.pictures[vmid].guest if vmid in self.pictures else self.view.guests.by_vmid.get(vmid)
         node = guest.node if guest else self._forecast.guests.get(vmid, {}).get("node")
         return {node} if node else self.nodes()
 
     def interfaces(self, node: str) -> Mapping[str, Item]:
-        rows = self._ask_node(node, partial(self.view.read_interfaces, node)) or {}
+        rows = self._ask_node(node, partial(self.view.nodes.read_interfaces, node)) or {}
         return {name: dict(row) for name, row in rows.items() if name not in self._forecast.interfaces.get(node, ())}
 
     def list_obstacles(self, needs: Needs, node: str) -> list[Obstacle]:
-        if guest := self.view.guests.get(needs.guest.vmid):
+        if guest := self.view.guests.by_vmid.get(needs.guest.vmid):
             needs = replace(needs, guest=guest, is_live=guest.kind is VM and guest.status == "running")
         ask = partial(list_obstacles, self.view, needs, node, _NOT_FOR_FAILOVER)
         if node in self._forecast.joining:
             return ask()
         # one failed call then stands for all of its guests
         if any(nic.bridge not in self._forecast.interfaces.get(node, ()) for nic in needs.nics):
-            self._ask_node(node, partial(self.view.read_bridges, node))
+            self._ask_node(node, partial(self.view.nodes.read_bridges, node))
         return self._ask_node(node, ask) or []
 
     def find_lacks(self, needs: Needs, node: str) -> list[Obstacle] | None:
@@ -155,8 +155,8 @@ class LiveState:
         return [obstacle for obstacle in obstacles if obstacle.is_certain]
 
     def lagging_jobs(self, vmid: str) -> list[Job]:
-        guest, found = self.view.guests.get(vmid), []
-        jobs = self._ask_node(guest.node, partial(self.view.list_jobs_on, guest.node)) if guest else None
+        guest, found = self.view.guests.by_vmid.get(vmid), []
+        jobs = self._ask_node(guest.node, partial(self.view.replication.list_jobs_on, guest.node)) if guest else None
         for job in jobs or ():
             # a batch may have created the job a moment ago
             unproven = not job.synced and not self._forecast.of_batch
@@ -165,11 +165,11 @@ class LiveState:
         return found
 
     def find_pci_devices(self, node: str) -> Mapping[str, Mapping[str, object]] | None:
-        return self._ask_node(node, partial(self.view.read_pci_devices, node))
+        return self._ask_node(node, partial(self.view.nodes.read_pci_devices, node))
 
     def _ask_node(self, node: str, question: Callable[[], _Answer]) -> _Answer | None:
         """Return None if the node does not answer, so that the others are still checked."""
-        if node in self._silent or not self.view.is_online(node):
+        if node in self._silent or not self.view.nodes.is_online(node):
             return None
         try:
             with self._api.client.limited_to(_PATIENCE):

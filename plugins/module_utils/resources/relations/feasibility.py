@@ -44,7 +44,7 @@ def check_picture(view: ClusterView, picture: Picture) -> Iterator[Finding]:
 
 def _check_guest(view: ClusterView, picture: Picture) -> Iterator[Finding]:
     node = picture.guest.node
-    is_known = node in view.nodes or node in view.planned.joining
+    is_known = node in view.nodes.by_name or node in view.planned.joining
     if is_known and (picture.is_created or picture.starts or picture.added):
         yield from _check_own_node(view, picture)
         yield from _check_hidden_volumes(view, picture)
@@ -75,7 +75,7 @@ def _check_own_node(view: ClusterView, picture: Picture) -> Iterator[Finding]:
 def _check_stored_volumes(view: ClusterView, picture: Picture) -> Iterator[Obstacle]:
     node = picture.guest.node
     volumes = filter(None, map(picture.find_stored_volume, picture.disks)) if picture.starts else ()
-    if lacking := [volume for volume in volumes if view.lacks_local_volume(node, volume)]:
+    if lacking := [volume for volume in volumes if view.storages.lacks_local_volume(node, volume)]:
         hint = "If HA has moved it away from its volumes, run recover.yml for its old node"
         yield Obstacle(f"{node} lacks {listed(lacking)}", hint, kind="volume")
 
@@ -84,7 +84,7 @@ def _check_hidden_volumes(view: ClusterView, picture: Picture) -> Iterator[Findi
     """A node does not list a local storage before the run has enabled it there."""
     node = picture.guest.node
     for slot, disk in picture.disks.items() if picture.starts else ():
-        now, later = view.get_storage(disk.storage), view.get_settled_storage(disk.storage)
+        now, later = view.storages.get(disk.storage), view.storages.get_settled(disk.storage)
         volume = picture.find_stored_volume(slot)
         if volume and later.is_local and later.is_enabled_on(node) and not now.is_enabled_on(node):
             problem = f"only starts if {node} has {volume}, which it does not tell before the storage is enabled there"
@@ -119,7 +119,7 @@ def _check_bridge(view: ClusterView, picture: Picture, obstacle: Obstacle, place
 
 def _describe_lack(view: ClusterView, picture: Picture, obstacle: Obstacle, place: str, *, is_refused: bool) -> Finding:
     problem = obstacle.text
-    if obstacle.hint == INACTIVE_HINT and (others := view.list_nodes_with(obstacle.name)):
+    if obstacle.hint == INACTIVE_HINT and (others := view.storages.list_nodes_with(obstacle.name)):
         problem += f", only on {listed(others)}"
     if obstacle.name not in picture.added and picture.starts:
         problem = f"{'cannot' if is_refused else 'may not'} start, because {problem}"
@@ -133,5 +133,5 @@ def with_providers(view: ClusterView, finding: Finding, obstacle: Obstacle) -> F
         finding = replace(finding, absent=f"storage {obstacle.name}")
     awaits = awaited.HOOKS
     if obstacle.hint == INACTIVE_HINT:
-        awaits += _LOCAL_ACTIVATION if view.get_settled_storage(obstacle.name).is_local else _SHARED_ACTIVATION
+        awaits += _LOCAL_ACTIVATION if view.storages.get_settled(obstacle.name).is_local else _SHARED_ACTIVATION
     return replace(finding, awaits=awaits)

@@ -29,7 +29,7 @@ def check_space(
     """C(takes): the next guest of the run finds less room."""
     by_node: dict[str, dict[str, tuple[int, int]]] = {}
     for allocation in allocations:
-        if not view.is_online(allocation.node):
+        if not view.nodes.is_online(allocation.node):
             continue
         space = by_node.setdefault(allocation.node, {})
         least, most = space.get(allocation.storage, (0, 0))
@@ -52,7 +52,7 @@ def describe_space(obstacle: Obstacle) -> Finding:
 
 def _measure(view: ClusterView, guest: Guest, allocation: Allocation) -> tuple[int, int]:
     """Return the least and the most bytes. Even an empty volume on thin storage needs some."""
-    abilities = view.get_settled_storage(allocation.storage).abilities
+    abilities = view.storages.get_settled(allocation.storage).abilities
     size = max(allocation.size, MIB)
     if abilities and abilities.reserves_for(guest.kind.type):
         return size, size
@@ -67,10 +67,10 @@ def _measure(view: ClusterView, guest: Guest, allocation: Allocation) -> tuple[i
 def _read_used_bytes(view: ClusterView, node: str, volume: str) -> int:
     """A copy leaves out the zeros of a preallocated file."""
     parsed = VolumeId.parse(volume)
-    is_preallocated = view.get_storage(find_storage(volume)).settings.get("preallocation") in ("falloc", "full")
-    if is_preallocated or not (parsed and view.is_online(node)):
+    is_preallocated = view.storages.get(find_storage(volume)).settings.get("preallocation") in ("falloc", "full")
+    if is_preallocated or not (parsed and view.nodes.is_online(node)):
         return 0
-    for stored in view.find_volumes(node, find_storage(volume), vmid=parsed.owner):
+    for stored in view.storages.find_volumes(node, find_storage(volume), vmid=parsed.owner):
         if name_of(stored.id) == name_of(volume):
             return stored.used
     return 0

@@ -61,7 +61,7 @@ def carried_over(api: Api, item: Wanted) -> Wanted:
     if api.host or not item.recreate or item.label not in (None, "pbs"):
         return item
     secret, key, master = (storage_secrets.read(Machine(), item.key, kind) for kind in (PASSWORD, KEY, MASTER_KEY))
-    if not secret or ClusterView(api).get_storage(item.key).type != "pbs":
+    if not secret or ClusterView(api).storages.get(item.key).type != "pbs":
         return item
     stored = {"password": secret, "encryption_key": key, "master_pubkey": base64.b64encode(master.encode()).decode()}
     given = {

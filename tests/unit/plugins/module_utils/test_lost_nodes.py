@@ -43,7 +43,7 @@ def machine_with(root, answer):
 def watchers(machine, **settings):
     storages = [{"storage": "ceph", "type": "rbd", **settings}, {"storage": "nas", "type": "nfs"}]
     view = ClusterView(api_of({"/storage": storages}), machine)
-    view.read_settings = lambda _guest: VM
+    view.guests.read_settings = lambda _guest: VM
     return [str(watcher) for watcher in signs_of_life.of_images(view, Guest("110", KINDS["qemu"], "pve3"))]
 
 

@@ -41,7 +41,7 @@ def converge(rack, **lists):
 
 
 def located(rack):
-    return {rule.name: sorted(rule.nodes) for rule in ClusterView(Api(Client(rack))).ha_rules if rule.nodes}
+    return {rule.name: sorted(rule.nodes) for rule in ClusterView(Api(Client(rack))).ha.rules if rule.nodes}
 
 
 def risks(rack):

@@ -88,7 +88,7 @@ def list_blind_readers(slot, text):
         "backup gaps": [one.storage for one in gaps.left_out(left_out)] == ["bulk"],
         "restore": Layout.of(backup, {}).storages == ["bulk"],
         "datasets": list_host_paths(file.replace(VOLUME, "/bulk/disk.raw")) == ["/bulk/disk.raw"],
-        "node recovery": list(list_data_disks(view.read_settings(guest))) == [slot],
+        "node recovery": list(list_data_disks(view.guests.read_settings(guest))) == [slot],
     }
     return [reader for reader, has_seen in sees.items() if not has_seen]
 
