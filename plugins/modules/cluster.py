@@ -30,6 +30,13 @@ notes:
     fails. M(baremetal.proxmox.cluster_links) changes the links.
   - C(pvecm) continues if the module is killed or times out. The next run waits for it.
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
+extends_documentation_fragment:
+  - baremetal.proxmox.node
+seealso:
+  - module: baremetal.proxmox.cluster_join_info
+  - module: baremetal.proxmox.node_info
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   name:
     description: Name of the cluster, at most 15 letters, digits and hyphens.
@@ -49,17 +56,20 @@ options:
         required: true
         choices: [0, 1, 2, 3, 4, 5, 6, 7]
       address:
-        description: Address of this node on the link, which one of its interfaces must have.
+        description: Address of the node on the link, which one of its interfaces must have.
         type: str
         required: true
       priority:
-        description: Priority of the link in the whole cluster, from 0 to 255. It is set when the cluster is created.
+        description:
+          - Priority of the link in the whole cluster, from 0 to 255.
+          - M(baremetal.proxmox.cluster) sets it when it creates the cluster. If it is omitted, M(baremetal.proxmox.cluster_links)
+            keeps the priority of the link.
         type: int
   votes:
     description: Number of votes of this node. The default of Proxmox VE is 1.
     type: int
   nodeid:
-    description: Corosync node ID. The default is the lowest free one.
+    description: Corosync node ID of this node. The default is the lowest free one.
     type: int
   peer:
     description:
@@ -120,16 +130,9 @@ options:
     elements: str
     default: []
   timeout:
-    description: Time limit for the whole module in seconds.
+    description: Time limit in seconds for all that a node does to create the cluster or to join it.
     type: int
     default: 300
-extends_documentation_fragment:
-  - baremetal.proxmox.node
-seealso:
-  - module: baremetal.proxmox.cluster_join_info
-  - module: baremetal.proxmox.node_info
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

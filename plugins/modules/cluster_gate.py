@@ -24,14 +24,16 @@ notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   state:
     description:
       - V(entered) begins a step on this node, and V(left) ends it. The cluster is held in between.
       - V(locked) holds the cluster over several steps, until V(unlocked) with the same O(reason). Run both on all nodes.
     type: str
-    choices: [locked, entered, left, unlocked]
     required: true
+    choices: [locked, entered, left, unlocked]
   step:
     description:
       - What is about to happen. Required with O(state=entered).
@@ -54,9 +56,8 @@ options:
     type: bool
     default: false
   require_manager:
-    description:
-      - Whether Ceph needs an active manager before a restart of its daemons, and after a step. Without one, the state of
-        its data is unknown. Only turn this off for restarts of monitors and managers.
+    description: Whether Ceph needs an active manager before a restart of its daemons, and after a step. Without one, the
+      state of its data is unknown. Only turn this off for restarts of monitors and managers.
     type: bool
     default: true
     version_added: 0.3.0
@@ -68,8 +69,6 @@ options:
     description: Time in seconds that the step may take. After that, another controller may take the run for dead.
     type: int
     default: 900
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -12,24 +12,32 @@ module: cluster_links
 version_added: 0.2.0
 short_description: Change the corosync links of a running cluster
 description:
-  - Adds, changes and removes corosync links one at a time, without restarting corosync. Run it on one member.
-  - A new link has to connect every pair of nodes, or it is removed again. A link is only removed while another one connects
-    them.
-  - Corosync cannot change the addresses of a link, so the module removes the link and adds it again. Meanwhile, a spare
-    link with the lowest free number uses the new addresses. Each node needs both its old and its new address.
-  - Everything else in C(corosync.conf) is kept, including comments. A host name equals the address that it resolves to.
+  - Adds, changes and removes corosync links one at a time, without restarting corosync. Run it
+    on one member.
+  - A new link has to connect every pair of nodes, or it is removed again. A link is only removed
+    while another one connects them.
+  - Corosync cannot change the addresses of a link, so the module removes the link and adds it again.
+    Meanwhile, a spare link with the lowest free number uses the new addresses. Each node needs
+    both its old and its new address.
+  - Everything else in C(corosync.conf) is kept, including comments. A host name equals the address
+    that it resolves to.
   - The next run completes an interrupted change.
 notes:
-  - All nodes must be online, and root must be able to log in to them from this node over SSH, as Proxmox VE sets it up.
-    Check mode tests neither that nor whether the addresses exist.
+  - All nodes must be online, and root must be able to log in to them from this node over SSH, as
+    Proxmox VE sets it up. Check mode tests neither that nor whether the addresses exist.
   - The module does not disarm HA. The role C(baremetal.proxmox.pve_cluster) does that with M(baremetal.proxmox.cluster_gate).
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node
+seealso:
+  - module: baremetal.proxmox.cluster
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   nodes:
-    description: The members with their links. If the links of any of them differ, all members have to be listed with links.
+    description: The members with their links. If the links of any of them differ, all members have
+      to be listed with links.
     type: list
     elements: dict
     required: true
@@ -54,7 +62,10 @@ options:
             type: str
             required: true
           priority:
-            description: Priority of the link in the whole cluster, from 0 to 255. If omitted, the link keeps its priority.
+            description:
+              - Priority of the link in the whole cluster, from 0 to 255.
+              - M(baremetal.proxmox.cluster) sets it when it creates the cluster. If it is omitted,
+                M(baremetal.proxmox.cluster_links) keeps the priority of the link.
             type: int
   timeout:
     description: Seconds to wait for each reload of corosync, and for each link to come up.
@@ -64,10 +75,6 @@ options:
     description: Name of the variable with O(nodes[].links) for error messages.
     type: str
     default: links
-seealso:
-  - module: baremetal.proxmox.cluster
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -21,6 +21,8 @@ notes:
   - Remove the QDevice before nodes join or leave.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   address:
     description: IP address of the QNetd host. Required for O(state=present).
@@ -34,8 +36,6 @@ options:
     description: Time limit in seconds.
     type: int
     default: 300
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

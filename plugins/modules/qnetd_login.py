@@ -16,6 +16,8 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
   - baremetal.proxmox.internal
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   grant:
     description: Public key that may log in as root until the next call, and for an hour at most.
@@ -25,8 +27,6 @@ options:
     type: list
     elements: str
     default: []
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 """

@@ -15,6 +15,7 @@ _FORMER = {
     "module_utils.upgrade.answers": "module_utils.maintenance.answers",
     "module_utils.machine.commands": "module_utils.node.commands",
     "module_utils.machine.machine": "module_utils.node.machine",
+    "module_utils.gate.gate": "module_utils.gate.converge",
     "module_utils.gate.on_cluster": "module_utils.operations.on_cluster",
     "module_utils.catalog.all": "module_utils.resources.all",
     "module_utils.firewall.lockout": "module_utils.resources.firewall.lockout",

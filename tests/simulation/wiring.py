@@ -259,7 +259,7 @@ def _wire_collection():
     for user in (client, load("module_utils.api.status")):
         user.local_session, user.DirectReader = lambda: WIRING, lambda session: session
     load("module_utils.gate.on_cluster").local_session = client.local_session
-    load("module_utils.gate.converge").local_session = client.local_session
+    load("module_utils.gate.gate").local_session = client.local_session
     client.Client.installed = True
     load("module_utils.core.wait").of_thread = _NoBaton()
     load("module_utils.ceph.connection").installed = lambda *_root: False

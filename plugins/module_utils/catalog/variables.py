@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from ..accept.options import CanaryOptions
 from ..ceph.options import GatewayOptions, InitOptions
+from ..cluster.options import ClusterOptions
 from ..drain.options import MaintenanceOptions
 from ..host.options import HostOptions
 from ..network.options import NetworkOptions
@@ -20,6 +21,7 @@ CHECKED = (
     CanaryOptions,
     GatewayOptions,
     InitOptions,
+    ClusterOptions,
     MaintenanceOptions,
     HostOptions,
     NetworkOptions,

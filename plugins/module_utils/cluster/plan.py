@@ -21,6 +21,7 @@ from ..lease.lost_node import advice
 from ..machine import machine
 from . import corosync
 from .membership import AUTHKEY, LOCAL_CONF, Membership
+from .options import LinkOptions
 from .peer import Peer
 from .running import resolve
 
@@ -44,6 +45,10 @@ class Link:
 
     def __str__(self) -> str:
         return self.address if self.priority is None else f"address={self.address},priority={self.priority}"
+
+
+def index_links(links: Iterable[LinkOptions]) -> dict[int, Link]:
+    return {link.number: Link(link.address, link.priority) for link in links}
 
 
 @dataclasses.dataclass(frozen=True)

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import ipaddress
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -18,16 +17,10 @@ from ..machine.machine import Machine, require_root
 from ..machine.member_commands import run_on_member
 from .corosync import parse_qdevice_states, same_address
 from .membership import Membership, await_quorum, corosync_status
+from .options import QdeviceOptions
 
 if TYPE_CHECKING:
     from ..definitions.running_module import RunningModule
-
-ARGUMENTS: dict[str, Any] = {
-    "address": {"type": "str"},
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-    "timeout": {"type": "int", "default": 300},
-}
-REQUIRED_IF = [("state", "present", ["address"])]
 
 SETUP = Command(("pvecm", "qdevice", "setup"), ("address",), {"force": flag("--force")})
 # 5: a node never had the device's service, as after a join
@@ -35,13 +28,11 @@ REMOVE = Command(("pvecm", "qdevice", "remove"), ok=(0, 5))
 START = Command(("sh", "-c", "systemctl reset-failed corosync-qdevice; systemctl enable --now corosync-qdevice"))
 
 
-def converge(module: RunningModule) -> dict[str, Any]:
+def set_qdevice(module: RunningModule, options: QdeviceOptions) -> dict[str, Any]:
     require_root()
-    machine, params = Machine(), module.params
+    machine = Machine()
     local = await_quorum(machine, 30)
-    wanted = params["address"] if params["state"] == "present" else None
-    if params["state"] == "present":
-        _require_ip(wanted or "")
+    wanted = options.address if options.state == "present" else None
     if local.conf is None:
         if wanted and not module.check_mode:
             raise InputError(f"{machine.hostname} is not in a cluster.")
@@ -61,10 +52,10 @@ def converge(module: RunningModule) -> dict[str, Any]:
     if not (same or module.check_mode):
         require_reader()
         if present:
-            remove(machine, params["timeout"])
+            remove(machine, options.timeout)
         if wanted:
-            _set_up(machine, local, wanted, params["timeout"])
-            await_vote(machine, params["timeout"])
+            _set_up(machine, local, wanted, options.timeout)
+            await_vote(machine, options.timeout)
     return {
         "changed": not same,
         "qdevice": wanted,
@@ -102,14 +93,6 @@ def _is_registered(machine: Machine) -> bool:
     """A node that has joined later is not. If no node is, corosync shows no states at all."""
     states = parse_qdevice_states(machine.cli.run(QUORUMTOOL).stdout).values()
     return bool(states) and "NR" not in states
-
-
-def _require_ip(address: str) -> None:
-    """Proxmox VE takes no host names. It would only say so after the old QDevice is gone."""
-    try:
-        ipaddress.ip_address(address)
-    except ValueError as error:
-        raise InputError(f"address: expected an IP address, found '{address}'.") from error
 
 
 def remove(machine: Machine, seconds: float) -> None:

@@ -51,7 +51,7 @@ def change_maintenance(
             open_steps.await_others(record)
             Arming(api, record).arm(Deadline(options.patience))
         # after a boot, Proxmox VE starts guests itself
-        checks.patiently(module, lambda deadline: checks.until_idle(api, machine.hostname, deadline))
+        checks.patiently(module, options.patience, lambda deadline: checks.until_idle(api, machine.hostname, deadline))
         work = _enter if options.state == "present" else _leave
         attendance = Attendance(machine)
         result = work(module, options, api, record, Daemons(ceph, machine.hostname, module.warn) if ceph else None)
@@ -69,7 +69,7 @@ def _enter(
     others = {name: why for name, why in ClusterView(api, machine).maintenance.items() if name != node}
     services = HaServices(api, record)
     judge(module, services.check_drain())
-    checks.patiently(module, HaMaintenance(api, machine.cli, node).until_calm)
+    checks.patiently(module, options.patience, HaMaintenance(api, machine.cli, node).until_calm)
     drain = Drain(
         api,
         machine,
@@ -86,7 +86,7 @@ def _enter(
     targets = {step.target for step in drain.steps if step.managed}
     judge(module, [*quorum, *drain.findings, *services.check_targets(targets)])
     if daemons:
-        checks.patiently(module, lambda deadline: daemons.can_stop(options.accept, deadline, others))
+        checks.patiently(module, options.patience, lambda deadline: daemons.can_stop(options.accept, deadline, others))
     held = daemons is not None and daemons.flagged
     hold = daemons is not None and bool(daemons.osds) and not held
     before = noted = record.read().nodes.get(node)

@@ -25,10 +25,10 @@ from ..view.ha import HaService
 from .links import links
 
 
-def patiently(module: RunningModule, wait: Callable[[Deadline], None]) -> None:
+def patiently(module: RunningModule, seconds: int, wait: Callable[[Deadline], None]) -> None:
     """In check mode, there is no wait, and no error about what may be over when the run gets there."""
     try:
-        wait(Deadline(0 if module.check_mode else module.params["patience"]))
+        wait(Deadline(0 if module.check_mode else seconds))
     except Timeout as error:
         if not module.check_mode:
             raise

@@ -31,7 +31,7 @@ class ClusterPlan:
     seed: str | None = None
     members: list[str] = field(default_factory=list)
     joiners: list[str] = field(default_factory=list)
-    links: list[dict[str, Any]] = field(default_factory=list)
+    links: list[Any] = field(default_factory=list)
     findings: list[Finding] = field(default_factory=list)
 
 

@@ -6,13 +6,28 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from typing import Concatenate
+
+from ...module_utils.gate.options import GateOptions
+from ..inventory.values import arguments
 from .context import Data, Host
 from .model import Call
 
 
-def call(host: Host, state: str, **options: object) -> Call:
-    ceph = host.values.pick(accept="pve_ceph_health_accept", patience="pve_ceph_health_timeout")
-    return Call({"state": state, **(ceph if state in ("entered", "left") else {}), **options}, ())
+def _build_caller[**Given](kind: Callable[Given, object]) -> Callable[Concatenate[Host, Given], Call]:
+    """The function takes the fields of C(kind), so that mypy checks them."""
+
+    def build_call(host: Host, /, *none: Given.args, **given: Given.kwargs) -> Call:
+        options = arguments(kind, *none, **given)
+        if options["state"] in ("entered", "left"):
+            options = host.values.pick(accept="pve_ceph_health_accept", patience="pve_ceph_health_timeout") | options
+        return Call(options, ())
+
+    return build_call
+
+
+call = _build_caller(GateOptions)
 
 
 def reboot(seconds: int) -> Data:

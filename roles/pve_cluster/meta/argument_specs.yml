@@ -41,12 +41,12 @@ argument_specs:
           priority:
             type: int
             description: Link priority. Corosync uses the working link with the highest value.
-      pve_cluster_votes:
+      pve_cluster_votes:  # generated
         type: int
-        description: Number of votes of this node. Defaults to 1.
-      pve_cluster_nodeid:
+        description: Number of votes of this node. The default of Proxmox VE is 1.
+      pve_cluster_nodeid:  # generated
         type: int
-        description: Corosync node ID of this node. Defaults to the next free ID.
+        description: Corosync node ID of this node. The default is the lowest free one.
       pve_cluster_join:
         type: str
         choices: [ticket, password, ssh]
@@ -69,7 +69,7 @@ argument_specs:
         description: >-
           IP address at which the nodes reach O(pve_cluster_qdevice). The default is that host's C(ansible_host). Without
           O(pve_cluster_qdevice), this variable declares an existing QDevice that the role leaves alone.
-      pve_cluster_timeout:
+      pve_cluster_timeout:  # generated
         type: int
         default: 300
-        description: Seconds to wait for the cluster to be created, and for each node to join.
+        description: Time limit in seconds for all that a node does to create the cluster or to join it.

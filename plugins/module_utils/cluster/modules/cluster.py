@@ -6,19 +6,90 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ansible.module_utils.basic import AnsibleModule
 
+from ...core import errors
+from ...core.effects import Change, Declared
+from ...core.wait import Deadline
 from ...definitions.operation import Operation, Result
-from ..converge import ARGUMENTS, converge
+from ...definitions.option import as_arguments, read_options
+from ...machine.machine import Machine, require_root
+from ..join import Enrollment
+from ..membership import Membership, read_membership
+from ..options import ClusterOptions
+from ..peer import Connections, find_peer
+from ..plan import Action, ClusterSettings, index_links
+
+
+def _result(
+    wanted: ClusterSettings,
+    step: Action,
+    before: Membership,
+    after: Membership,
+    *,
+    changed: bool,
+    members: list[str],
+) -> dict[str, Any]:
+    conf = after.known_conf
+    nodes = sorted({*(conf.nodes if conf else members), *([after.hostname] if step is not Action.NONE else [])})
+    result = {
+        "changed": changed,
+        "cluster": {
+            "name": wanted.name,
+            "node": after.hostname,
+            "nodeid": conf.nodes[after.hostname].nodeid if conf and after.listed else None,
+            "action": step.value,
+            "nodes": nodes,
+            "quorate": after.quorate,
+        },
+        "diff": {
+            "before": _view(before, sorted(before.known_conf.nodes) if before.known_conf else []),
+            "after": {"cluster": wanted.name, "nodes": nodes, "ready": True} if changed else _view(before, nodes),
+        },
+    }
+    if step is Action.NONE:
+        return Declared(result)
+    links = [f"corosync link {number} on {link.address}" for number, link in sorted(wanted.links.items())]
+    return Declared(result, Change(step.value, f"cluster {wanted.name}", summary=", ".join(links)))
+
+
+def _view(local: Membership, nodes: list[str]) -> dict[str, Any]:
+    return {"cluster": local.name, "nodes": nodes, "ready": local.online and local.unfinished is None}
 
 
 class Cluster(Operation):
     module = "cluster"
-    arguments = ARGUMENTS
+    options = ClusterOptions
     planned = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        options = read_options(ClusterOptions, module.params)
+        require_root()
+        machine, api = Machine(), Connections()
+        wanted = ClusterSettings(
+            options.name, index_links(options.links), options.votes, options.nodeid, options.rejoin
+        )
+        before = read_membership(machine)
+        if not machine.has_proxmox and not module.check_mode:
+            raise errors.NotInstalled(f"{machine.hostname}: Proxmox VE is not installed.")
+        given = options.peer
+        undefined = given is not None and not given.address
+        if module.check_mode and (undefined or not machine.has_proxmox):
+            reason = f"it has not contacted the cluster '{wanted.name}'" if given else "Proxmox VE is not installed yet"
+            module.warn(f"{machine.hostname}: this is a prediction, because {reason}.")
+            return _result(wanted, Action.JOIN if given else Action.CREATE, before, before, changed=True, members=[])
+        if undefined:
+            raise errors.InputError("peer: address is required.")
+        peer = find_peer(as_arguments(given), machine, api) if given else None
+        run = Enrollment(machine, api, wanted, peer, Deadline(options.timeout))
+        step, after = run.predict() if module.check_mode else run.run()
+        if options.members and (others := sorted(set(after.members) - set(options.members))):
+            run.warnings.append(f"The cluster '{wanted.name}' has unexpected nodes: {', '.join(others)}.")
+        for warning in run.warnings:
+            module.warn(warning)
+        return _result(wanted, step, before, after, changed=run.changed, members=list(peer.conf.nodes) if peer else [])
 
     documentation = """
 short_description: Create a Proxmox VE cluster or join a node to it
@@ -40,62 +111,6 @@ notes:
   - Links, votes and node IDs of a running cluster are not changed. If they differ from the options, the module fails.
     M(baremetal.proxmox.cluster_links) changes the links.
   - C(pvecm) continues if the module is killed or times out. The next run waits for it.
-options:
-  name:
-    description: Name of the cluster, at most 15 letters, digits and hyphens.
-  links:
-    description:
-      - Corosync links with the addresses of this node. All nodes of a cluster have the same link numbers.
-      - The default is a single link on the address of the host name.
-    suboptions:
-      number:
-        description: Number of the link.
-      address:
-        description: Address of this node on the link, which one of its interfaces must have.
-      priority:
-        description: Priority of the link in the whole cluster, from 0 to 255. It is set when the cluster is created.
-  votes:
-    description: Number of votes of this node. The default of Proxmox VE is 1.
-  nodeid:
-    description: Corosync node ID. The default is the lowest free one.
-  peer:
-    description:
-      - A member of the cluster to join, as returned by M(baremetal.proxmox.cluster_join_info).
-      - Alternatively, set O(peer.address) and either O(peer.use_ssh), or O(peer.fingerprint) and O(peer.password).
-    suboptions:
-      address:
-        description: Address of its API.
-      fingerprint:
-        description: SHA-256 fingerprint of its API certificate.
-      ticket:
-        description: Ticket of C(root@pam).
-      password:
-        description: Password of C(root@pam). C(pvecm) reads it from stdin.
-      use_ssh:
-        description: Join over SSH. This requires root's key on the peer, and the peer's host key on this node.
-      name:
-        description: Name of its cluster.
-      node:
-        description: Its node name.
-      authkey_sha256:
-        description: SHA-256 checksum of corosync's key.
-      corosync_conf:
-        description: Content of C(corosync.conf). By default, it is read from the peer.
-      corosync_authkey:
-        description: Base64-encoded key of corosync, to complete an interrupted join.
-      online:
-        description: Names of the online nodes.
-      certificates:
-        description: Names of the nodes that have completed a join.
-  rejoin:
-    description:
-      - Let a newly installed machine take the place of the offline node with its name, with that node's ID and guests.
-      - Run M(baremetal.proxmox.node_recover) with C(state=rejoining) first, as C(playbooks/recover.yml) does.
-    version_added: 0.6.0
-  members:
-    description: Names of all nodes that belong in the cluster. The module returns a warning about any others.
-  timeout:
-    description: Time limit for the whole module in seconds.
 extends_documentation_fragment:
   - baremetal.proxmox.node
 seealso:

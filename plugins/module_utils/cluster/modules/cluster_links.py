@@ -9,17 +9,29 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
-from ..links import ARGUMENTS, converge
+from ...definitions.option import read_options
+from ...lease.lock import held
+from ...machine.machine import Machine, require_root
+from ..links import change_links
+from ..options import LinksOptions
 
 
 class ClusterLinks(Operation):
     module = "cluster_links"
-    arguments = ARGUMENTS
+    options = LinksOptions
     planned = True
     lock = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        options = read_options(LinksOptions, module.params)
+        require_root()
+        machine = Machine()
+        predicted = change_links(module, machine, options, predict=True)
+        if module.check_mode or not predicted["changed"]:
+            return predicted
+        # plans again, because the module of a killed run may have been at work until now
+        with held(machine, "change of the corosync links", alone=True):
+            return change_links(module, machine, options, predict=False)
 
     documentation = """
 short_description: Change the corosync links of a running cluster
@@ -36,25 +48,6 @@ notes:
   - The module does not disarm HA. The role C(baremetal.proxmox.pve_cluster) does that with M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  nodes:
-    description: The members with their links. If the links of any of them differ, all members have to be listed with links.
-    suboptions:
-      name:
-        description: Name of the node.
-      links:
-        description: All links of the node. Others are removed. An empty list asks for no change.
-        suboptions:
-          number:
-            description: Number of the link.
-          address:
-            description: Address of the node on the link, which one of its interfaces must have.
-          priority:
-            description: Priority of the link in the whole cluster, from 0 to 255. If omitted, the link keeps its priority.
-  timeout:
-    description: Seconds to wait for each reload of corosync, and for each link to come up.
-  variable:
-    description: Name of the variable with O(nodes[].links) for error messages.
 seealso:
   - module: baremetal.proxmox.cluster
 """

@@ -9,16 +9,18 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
-from ..qdevice import ARGUMENTS, REQUIRED_IF, converge
+from ...definitions.option import read_options
+from ..options import QdeviceOptions
+from ..qdevice import set_qdevice
 
 
 class ClusterQdevice(Operation):
     module = "cluster_qdevice"
-    arguments = ARGUMENTS
-    relations = {"required_if": REQUIRED_IF}
+    options = QdeviceOptions
+    relations = {"required_if": [("state", "present", ["address"])]}
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        return set_qdevice(module, read_options(QdeviceOptions, module.params))
 
     documentation = """
 short_description: Manage the QDevice of a cluster
@@ -31,13 +33,6 @@ notes:
   - Remove the QDevice before nodes join or leave.
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  address:
-    description: IP address of the QNetd host. Required for O(state=present).
-  state:
-    description: Whether the cluster has the QDevice.
-  timeout:
-    description: Time limit in seconds.
 """
     examples = """
 - name: Give the cluster another vote

@@ -13,17 +13,17 @@ from collections.abc import Collection
 from ansible.module_utils.basic import AnsibleModule
 
 from ...core import wording
-from ...core.errors import InputError
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.files import write
 from ...machine.machine import Machine
+from ..options import LoginOptions
 
 _FILE = "/root/.ssh/authorized_keys"
 # The comment of the line for a setup
 _MARK = "baremetal.proxmox-qdevice-setup"
 # After this time, sshd ignores the line that a killed run has left
 _SECONDS = 3600
-_KEY = re.compile(r"[\w@.-]+ [A-Za-z0-9+/]+=*")
 
 
 def _type_and_data(line: str) -> str:
@@ -42,18 +42,13 @@ def _name_if_unwanted(line: str, keys: Collection[str]) -> str | None:
 
 class QnetdLogin(Operation):
     module = "qnetd_login"
-    arguments = {
-        "grant": {"type": "str"},
-        "revoke": {"type": "list", "elements": "str", "default": []},
-    }
+    options = LoginOptions
     planned = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        machine, granted = Machine(), module.params["grant"]
-        if granted is not None and not _KEY.fullmatch(_type_and_data(granted)):
-            raise InputError(f"{machine.hostname}: grant: expected a public SSH key.")
-        revoked = set(map(_type_and_data, module.params["revoke"]))
-        path = machine.path(_FILE)
+        options = read_options(LoginOptions, module.params)
+        revoked = set(map(_type_and_data, options.revoke))
+        path = Machine().path(_FILE)
         # other lines may have any encoding
         before = path.read_bytes().decode("latin-1") if path.exists() else ""
         kept, removed = [], []
@@ -63,10 +58,10 @@ class QnetdLogin(Operation):
             else:
                 kept.append(line)
         changes = [wording.item("remove", f"the SSH key of {name}") for name in dict.fromkeys(removed)]
-        if granted is not None:
+        if options.grant is not None:
             expiry = time.strftime("%Y%m%d%H%M", time.localtime(time.time() + _SECONDS))
             # sshd takes the first line with this key
-            kept.insert(0, f'expiry-time="{expiry}" {_type_and_data(granted)} {_MARK}\n')
+            kept.insert(0, f'expiry-time="{expiry}" {_type_and_data(options.grant)} {_MARK}\n')
             changes.append(wording.item("add", "the SSH key of the QDevice setup"))
         if changes and not module.check_mode:
             path.parent.mkdir(mode=0o700, exist_ok=True)
@@ -80,11 +75,6 @@ version_added: 0.8.0
 description:
   - Edits C(/root/.ssh/authorized_keys) on the QNetd host. Every call removes the line that an earlier one has added.
 extends_documentation_fragment: [baremetal.proxmox.node, baremetal.proxmox.internal]
-options:
-  grant:
-    description: Public key that may log in as root until the next call, and for an hour at most.
-  revoke:
-    description: Public keys of nodes to remove. A line stays if it has options, or if its comment is not C(root@HOST).
 """
     examples = """
 - name: Take the login of a node back

@@ -6,21 +6,51 @@
 
 from __future__ import annotations
 
+import contextlib
+
 from ansible.module_utils.basic import AnsibleModule
 
+from ...ceph.connection import Ceph
+from ...cluster.membership import read_membership
+from ...core.wait import Deadline
 from ...definitions.operation import Operation, Result
-from ..converge import ARGUMENTS, REQUIRED_IF, converge
+from ...definitions.option import read_options
+from ...lease.identity import Run
+from ...lease.record import Record
+from ...machine.machine import Machine, require_root
+from .. import checks
+from ..gate import Gate, connect_locally, describe_result
+from ..options import GateOptions
+
+
+def _is_open(machine: Machine) -> bool:
+    """A step that was refused has nothing to wait for."""
+    step = Record(machine).read().steps.get(machine.hostname)
+    return step is not None and step.run == Run.current().id
 
 
 class ClusterGate(Operation):
     module = "cluster_gate"
-    arguments = ARGUMENTS
-    relations = {"required_if": REQUIRED_IF}
+    options = GateOptions
+    relations = {"required_if": [("state", "entered", ["step"])]}
     planned = True
     lock = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        options = read_options(GateOptions, module.params)
+        require_root()
+        machine = Machine()
+        if not machine.has_proxmox:
+            return describe_result(False, False)
+        if options.state == "left" and read_membership(machine).mounted and not _is_open(machine):
+            return describe_result(False, False)
+        asks = options.state in ("entered", "left") and not options.force
+        if asks and options.state == "left" and not module.check_mode:
+            # Ceph's configuration is in /etc/pve
+            checks.until_back(machine, None, Deadline(options.patience))
+        ceph = Ceph.from_module(module) if asks else None
+        with contextlib.closing(ceph) if ceph else contextlib.nullcontext():
+            return Gate(module, options, machine, connect_locally, ceph).run()
 
     documentation = """
 short_description: Ask the live cluster before and after a disruptive step
@@ -36,32 +66,6 @@ notes:
   - A complete cluster that is too small to keep quorum, such as two nodes, passes, unless HA would fence the other node.
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  state:
-    description:
-      - V(entered) begins a step on this node, and V(left) ends it. The cluster is held in between.
-      - V(locked) holds the cluster over several steps, until V(unlocked) with the same O(reason). Run both on all nodes.
-  step:
-    description:
-      - What is about to happen. Required with O(state=entered).
-      - V(network) disarms HA until the cluster is released.
-      - V(reboot) waits for the node's backups and other tasks.
-      - V(restart) is for daemons other than corosync, so the node keeps its vote.
-  reason:
-    description: What other runs are told.
-  accept:
-    description: Health checks of Ceph that do not matter, such as V(POOL_NO_REDUNDANCY).
-  force:
-    description: Ask neither quorum nor Ceph, for a step that repairs them. The lock of another run still counts.
-  require_manager:
-    description:
-      - Whether Ceph needs an active manager before a restart of its daemons, and after a step. Without one, the state of its
-        data is unknown. Only turn this off for restarts of monitors and managers.
-    version_added: 0.3.0
-  patience:
-    description: Time in seconds to wait for tasks, HA, quorum and Ceph.
-  timeout:
-    description: Time in seconds that the step may take. After that, another controller may take the run for dead.
 """
     examples = """
 - name: Check that the cluster can spare the node

@@ -11,7 +11,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ...api.connection import Api
 from ...definitions.operation import Operation, Result
 from ...definitions.option import read_options
-from ...gate.converge import connect_locally
+from ...gate.gate import connect_locally
 from ...machine.machine import Machine, require_root
 from ..options import AddressOptions
 from ..own_address import Move

@@ -230,13 +230,13 @@ def answers(host: Host, step: str, name: str) -> Sequence[Data]:
 @PHASE.step("cluster_gate")
 def lock(host: Host) -> Work:
     if takes_part(host) and host.answer("accept.survey")["node"]["peers"]:
-        yield gate.call(host, "locked", reason=_REASON)
+        yield gate.call(host, state="locked", reason=_REASON)
 
 
 @PHASE.step("cluster_gate")
 def unlock(host: Host) -> Work:
     if host.answer("accept.lock"):
-        yield gate.call(host, "unlocked", reason=_REASON)
+        yield gate.call(host, state="unlocked", reason=_REASON)
 
 
 @PHASE.step("accept_cleanup")

@@ -188,7 +188,7 @@ def enter(host: Host) -> Work:
         yield Problem(f"the timer that would arm HA again has not started: {error_of(started)}")
         return
     yield from _halt(host) or [
-        gate.call(host, "entered", step="network", timeout=len(planned(host, "link")) * _FAULT_SECONDS)
+        gate.call(host, state="entered", step="network", timeout=len(planned(host, "link")) * _FAULT_SECONDS)
     ]
 
 
@@ -200,14 +200,14 @@ def link(host: Host) -> Work:
 @PHASE.step("cluster_gate")
 def leave(host: Host) -> Work:
     if "changes" in host.answer("accept.enter"):
-        yield gate.call(host, "left")
+        yield gate.call(host, state="left")
 
 
 @PHASE.step("cluster_gate")
 def arm(host: Host) -> Work:
     """The gate has disarmed HA for the links. With another reason, the cluster stays locked."""
     if planned(host, "ha_canary"):
-        yield gate.call(host, "unlocked", reason="link faults")
+        yield gate.call(host, state="unlocked", reason="link faults")
 
 
 @PHASE.step("accept_canary")
@@ -223,7 +223,7 @@ def reset_gate(host: Host) -> Work:
         yield from reasons
     elif _succeeded(host, "ha_canary", "seconds", _everywhere(host, "ha_canary")):
         seconds = planned(host, "watch", _everywhere(host, "watch")[0])[0]["arguments"]["timeout"]
-        yield gate.call(host, "entered", step="reboot", timeout=seconds + _FAULT_SECONDS)
+        yield gate.call(host, state="entered", step="reboot", timeout=seconds + _FAULT_SECONDS)
 
 
 @PHASE.step("accept_watch", reads=True)
@@ -261,4 +261,4 @@ def booted(host: Host) -> Work:
 @PHASE.step("cluster_gate")
 def reset_leave(host: Host) -> Work:
     if "changes" in host.answer("accept.reset_gate"):
-        yield gate.call(host, "left")
+        yield gate.call(host, state="left")

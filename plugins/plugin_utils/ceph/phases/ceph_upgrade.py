@@ -99,26 +99,28 @@ def stage(host: Host) -> Work:
 
 @PHASE.step("cluster_gate")
 def lock(host: Host) -> Work:
-    yield gate.call(host, "locked", reason=_REASON)
+    yield gate.call(host, state="locked", reason=_REASON)
 
 
-def _health(host: Host) -> dict[str, object]:
+def _requires_manager(host: Host) -> bool:
     """On the way to Umbrella, the managers may be gone from the restart of the monitors until their own."""
     dropping = ceph_releases.NUMBERS[host.values["pve_ceph_release"]] >= ceph_releases.NUMBERS["umbrella"]
     early = host.result("__pve_turn").get("step") in ("mon", "mgr")
-    return {"accept": host.result(_CHECKED)["accept"], **({"require_manager": False} if dropping and early else {})}
+    return not (dropping and early)
 
 
 @PHASE.step("cluster_gate")
 def enter(host: Host) -> Work:
-    yield gate.call(host, "entered", step="restart", **_health(host))
+    accepted = host.result(_CHECKED)["accept"]
+    yield gate.call(host, state="entered", step="restart", accept=accepted, require_manager=_requires_manager(host))
 
 
 @PHASE.step("cluster_gate")
 def leave(host: Host) -> Work:
-    yield gate.call(host, "left", **_health(host))
+    accepted = host.result(_CHECKED)["accept"]
+    yield gate.call(host, state="left", accept=accepted, require_manager=_requires_manager(host))
 
 
 @PHASE.step("cluster_gate")
 def unlock(host: Host) -> Work:
-    yield gate.call(host, "unlocked", reason=_REASON)
+    yield gate.call(host, state="unlocked", reason=_REASON)

@@ -8,9 +8,11 @@ from __future__ import annotations
 
 from typing import Any
 
+from ....module_utils.cluster.options import ClusterOptions, LinkOptions, LinksOptions, PeerOptions, QdeviceOptions
 from ....module_utils.core.effects import Change
+from ...inventory.values import arguments
 from ...steps import gate, members, rejoining
-from ...steps.context import READ, Host, cached
+from ...steps.context import READ, Data, Host, cached
 from ...steps.model import Call, Note, Phase, Problem, Unknown, Work
 from ..plan import ClusterPlan, plan_cluster
 
@@ -35,9 +37,11 @@ def _plan(host: Host) -> ClusterPlan:
     return plan_cluster({one.name: one.node for one in peers}, host.values["pve_cluster_name"], run.play, wanted)
 
 
-def _options(host: Host) -> dict[str, Any]:
-    names = ("name", "links", "votes", "nodeid", "timeout")
-    return {**host.values.pick(**{name: f"pve_cluster_{name}" for name in names}), "members": _plan(host).names}
+def _options(host: Host, links: list[LinkOptions], peer: PeerOptions | None = None, *, rejoin: bool = False) -> Data:
+    name, names = host.values["pve_cluster_name"], _plan(host).names
+    return host.values.fill(
+        "pve_cluster", ClusterOptions, name=name, links=links, members=names, peer=peer, rejoin=rejoin
+    )
 
 
 @PHASE.decision
@@ -118,7 +122,8 @@ def member(host: Host) -> Work:
     if "pve_cluster_name" in host.values and host.name not in joiners(host):
         if host.node["cluster"]["member"] and not host.node["cluster"]["writable"]:
             yield Unknown("quorum")
-        yield Call(_options(host) | ({"links": []} if host.name in _plan(host).members else {}))
+        is_member = host.name in _plan(host).members
+        yield Call(_options(host, [] if is_member else host.values["pve_cluster_links"]))
 
 
 @PHASE.step("cluster_links", reads=True)
@@ -127,15 +132,15 @@ def link_survey(host: Host) -> Work:
     present = [name for name in _plan(host).members if name in host.run.play]
     present.sort(key=lambda name: name in members.list_absent(host))
     if [host.name] == present[:1]:
-        yield Call({"nodes": _plan(host).links, "variable": "pve_cluster_links"})
+        yield Call(arguments(LinksOptions, nodes=_plan(host).links, variable="pve_cluster_links"))
 
 
 @PHASE.step("cluster_gate", part_of="cluster.links", checkable=False)
 def enter(host: Host) -> Work:
     """No node leaves, and a dead link must not block its replacement. cluster_links checks members and links at each step."""
     if host.answer("cluster.link_survey").get("differs"):
-        yield gate.call(host, "locked", reason=_REASON)
-        yield gate.call(host, "entered", step="network", force=True)
+        yield gate.call(host, state="locked", reason=_REASON)
+        yield gate.call(host, state="entered", step="network", force=True)
 
 
 @PHASE.step("cluster_links")
@@ -147,14 +152,14 @@ def links(host: Host) -> Work:
 
 @PHASE.step("cluster_gate", part_of="cluster.links", checkable=False)
 def unlock(host: Host) -> Work:
-    yield gate.call(host, "unlocked", reason=_REASON)
+    yield gate.call(host, state="unlocked", reason=_REASON)
 
 
 @PHASE.step("cluster_qdevice", reads=True)
 def qdevice_survey(host: Host) -> Work:
     """In check mode."""
     if _has_new_nodes_only(host):
-        yield Call({"state": "absent"})
+        yield Call(arguments(QdeviceOptions, state="absent"))
 
 
 @PHASE.step("cluster_qdevice", once=True)
@@ -173,7 +178,9 @@ def qdevice(host: Host) -> Work:
     if not (known if host.run.planning else host.answer("cluster.qdevice_survey").get("differs")):
         return
     if "pve_cluster_qdevice" in host.values:
-        yield Call({"state": "absent"}, [Change("remove", "the QDevice while nodes join")], on=seed(host))
+        yield Call(
+            arguments(QdeviceOptions, state="absent"), [Change("remove", "the QDevice while nodes join")], on=seed(host)
+        )
     else:
         yield Problem(
             "The cluster has a QDevice, which has to be removed before nodes join. Set pve_cluster_qdevice to its host, so"
@@ -186,17 +193,16 @@ def invitation(host: Host) -> Work:
     return (Call({"joining": [host.run.host(name).node["hostname"]]}, item=name) for name in joiners(host))
 
 
+def _peer(host: Host) -> Any:
+    if host.run.planning:
+        return {}
+    way, invited = host.values["pve_cluster_join"], host.answer("cluster.invitation")["join"]
+    if way == "password":
+        return invited | arguments(PeerOptions, password=host.values.get("pve_cluster_root_password"))
+    return invited | arguments(PeerOptions, use_ssh=way == "ssh")
+
+
 @PHASE.step("cluster")
 def join(host: Host) -> Work:
     if host.name in joiners(host):
-        ways = {
-            "ticket": {},
-            "password": host.values.pick(password="pve_cluster_root_password"),
-            "ssh": {"use_ssh": True},
-        }
-        peer = (
-            {}
-            if host.run.planning
-            else {**host.answer("cluster.invitation")["join"], **ways[host.values["pve_cluster_join"]]}
-        )
-        yield Call({**_options(host), "peer": peer, **({"rejoin": True} if rejoining.is_rejoining(host) else {})})
+        yield Call(_options(host, host.values["pve_cluster_links"], _peer(host), rejoin=rejoining.is_rejoining(host)))

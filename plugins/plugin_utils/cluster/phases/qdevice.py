@@ -11,6 +11,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ....module_utils.apt.options import PackageOptions
+from ....module_utils.cluster.options import LoginOptions, QdeviceOptions
 from ....module_utils.core.effects import Change
 from ...inventory.values import arguments
 from ...steps import members, selection
@@ -69,7 +70,7 @@ def node_key(_host: Host) -> Work:
 @PHASE.step("qnetd_login", part_of="qdevice.vote", checkable=False)
 def login(host: Host) -> Work:
     """'pvecm qdevice setup' logs in there."""
-    yield Call({"grant": " ".join(_key(host.answer("qdevice.node_key")))}, ())
+    yield Call(arguments(LoginOptions, grant=" ".join(_key(host.answer("qdevice.node_key")))), ())
 
 
 @PHASE.step("ansible.builtin.slurp", reads=True, checkable=False)
@@ -104,9 +105,14 @@ def vote(host: Host) -> Work:
         # a join removes it first
         votes_here = found and found["state"].startswith("A,V") and found["address"] == address
         if not votes_here or cluster.joiners(host) or _has_unregistered_node(host):
-            yield Call({"address": address}, [Change("set up", "the QDevice", new={"address": address})])
+            yield Call(
+                arguments(QdeviceOptions, address=address), [Change("set up", "the QDevice", new={"address": address})]
+            )
     elif not planning or (found and not cluster.joiners(host)):
-        yield Call({"state": "absent"}, [Change("remove", "the QDevice", summary="the cluster loses its vote")])
+        yield Call(
+            arguments(QdeviceOptions, state="absent"),
+            [Change("remove", "the QDevice", summary="the cluster loses its vote")],
+        )
 
 
 def _list_controller_keys(host: Host) -> set[str]:
@@ -127,7 +133,8 @@ def _revocation(host: Host) -> Data:
     for name in host.run.nodes:
         keys.update(members.newest_answer(host, name).get("cluster", {}).get("root_keys", ()))
     own = _list_controller_keys(host)
-    return {"revoke": sorted(key for key in keys if own.isdisjoint(key.split()))}
+    options: Data = arguments(LoginOptions, revoke=sorted(key for key in keys if own.isdisjoint(key.split())))
+    return options
 
 
 @QNETD.step("qnetd_login", reads=True)

@@ -280,9 +280,6 @@ def votes(inventory: Inventory) -> Iterator[Finding]:
     """Votes and node IDs."""
     ids: dict[int, str] = {}
     for host in inventory:
-        for variable in ("pve_cluster_votes", "pve_cluster_nodeid"):
-            if host.get(variable) is not None and host.get(variable) < 1:
-                yield host.place(variable).wrong("1 or more", host.get(variable))
         number = host.get("pve_cluster_nodeid")
         if number is not None and ids.setdefault(number, host.name) != host.name:
             place = host.place("pve_cluster_nodeid")

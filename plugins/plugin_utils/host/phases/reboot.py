@@ -61,7 +61,7 @@ def member(host: Host) -> bool:
 def interrupted(host: Host) -> Work:
     """Otherwise, the other nodes would wait for the reboot of a killed run until its time is over."""
     if host.values["pve_host_reboot"] == "always" and member(host):
-        yield gate.call(host, "unlocked", reason="reboot")
+        yield gate.call(host, state="unlocked", reason="reboot")
 
 
 @PHASE.step("node_info", reads=True, checkable=False)
@@ -97,7 +97,7 @@ def prepare(host: Host) -> Work:
 
 @PHASE.step("cluster_gate", part_of="reboot.node", checkable=False)
 def enter(host: Host) -> Work:
-    yield gate.call(host, "entered", step="reboot", timeout=host.values["pve_host_reboot_timeout"])
+    yield gate.call(host, state="entered", step="reboot", timeout=host.values["pve_host_reboot_timeout"])
 
 
 @PHASE.step("ansible.builtin.reboot", checkable=False)
@@ -115,7 +115,7 @@ def node(host: Host) -> Work:
 
 @PHASE.step("cluster_gate", part_of="reboot.node", checkable=False)
 def leave(host: Host) -> Work:
-    yield gate.call(host, "left")
+    yield gate.call(host, state="left")
 
 
 @PHASE.step(reads=True)

@@ -176,14 +176,14 @@ def address(host: Host) -> Work:
 @PHASE.step("cluster_gate", part_of="network.change")
 def lock(host: Host) -> Work:
     if _any_due(host) and _member(host):
-        yield gate.call(host, "locked", reason=_REASON)
+        yield gate.call(host, state="locked", reason=_REASON)
 
 
 @PHASE.step("cluster_gate", part_of="network.change")
 def enter(host: Host) -> Work:
     # with time for the rollback
     seconds = host.values["pve_network_confirm_timeout"] + 120
-    yield gate.call(host, "entered", step="network", timeout=seconds, force=_force(host))
+    yield gate.call(host, state="entered", step="network", timeout=seconds, force=_force(host))
 
 
 @PHASE.step("node_network")
@@ -202,13 +202,13 @@ def confirm(host: Host) -> Work:
 
 @PHASE.step("cluster_gate", part_of="network.change")
 def leave(host: Host) -> Work:
-    yield gate.call(host, "left", force=_force(host))
+    yield gate.call(host, state="left", force=_force(host))
 
 
 @PHASE.step("cluster_gate", once=True)
 def unlock(host: Host) -> Work:
     """On all hosts. Without a change of the network, it arms the HA that a killed run has left disarmed."""
-    call = gate.call(host, "unlocked", reason=_REASON, force=_force(host))
+    call = gate.call(host, state="unlocked", reason=_REASON, force=_force(host))
     yield call if _any_due(host) else Call(call.arguments)
 
 

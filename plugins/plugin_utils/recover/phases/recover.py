@@ -267,7 +267,7 @@ def hold(host: Host) -> Work:
 @PHASE.step("cluster_gate")
 def lock(host: Host) -> Work:
     if host.name == leader(host):
-        yield gate.call(host, "locked", reason=_REASON)
+        yield gate.call(host, state="locked", reason=_REASON)
 
 
 @PHASE.step("node_recover")
@@ -279,4 +279,4 @@ def guests(host: Host) -> Work:
 @PHASE.step("cluster_gate")
 def unlock(host: Host) -> Work:
     if host.name == leader(host) and is_rejoin(host):
-        yield gate.call(host, "unlocked", reason=_REASON)
+        yield gate.call(host, state="unlocked", reason=_REASON)

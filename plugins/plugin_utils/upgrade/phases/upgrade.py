@@ -359,7 +359,7 @@ def reboots(host: Host) -> bool:
 @PHASE.step("cluster_gate")
 def enter(host: Host) -> Work:
     """The drain has just asked quorum and Ceph, as far as pve_upgrade_quorum wants it."""
-    yield gate.call(host, "entered", step="reboot", force=True, timeout=host.values["pve_upgrade_reboot_timeout"])
+    yield gate.call(host, state="entered", step="reboot", force=True, timeout=host.values["pve_upgrade_reboot_timeout"])
 
 
 @PHASE.step("ansible.builtin.reboot")
@@ -369,7 +369,7 @@ def reboot(host: Host) -> Work:
 
 @PHASE.step("cluster_gate")
 def leave(host: Host) -> Work:
-    yield gate.call(host, "left", **_limits(host))
+    yield gate.call(host, state="left", **_limits(host))
 
 
 @PHASE.step("node_maintenance")

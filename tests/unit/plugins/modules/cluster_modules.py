@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible.module_utils import basic
 from ansible.module_utils.testing import patch_module_args
-from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import converge
+from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.modules import cluster as operation
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster
 from known_secrets import as_registered
 
@@ -42,7 +42,7 @@ def run(
     monkeypatch.setattr(basic.AnsibleModule, "exit_json", leave(False))
     monkeypatch.setattr(basic.AnsibleModule, "fail_json", leave(True))
     monkeypatch.setattr(basic.AnsibleModule, "warn", lambda _self, text: warnings.append(text))
-    monkeypatch.setattr(converge if module is cluster else module, "Machine", lambda: world.machine)
+    monkeypatch.setattr(operation if module is cluster else module, "Machine", lambda: world.machine)
     monkeypatch.setattr(os, "geteuid", lambda: uid)
     try:
         with patch_module_args({**arguments, "_ansible_check_mode": check}):

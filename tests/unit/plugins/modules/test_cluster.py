@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import converge
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import peer as cluster_peer
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.join import Enrollment
+from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.modules import cluster as operation
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.modules.cluster import Cluster
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster
 
@@ -38,8 +38,8 @@ LINK = [{"number": 0, "address": "10.98.0.12", "priority": None}]
 @pytest.fixture
 def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
     world = World(tmp_path / "root", monkeypatch)
-    monkeypatch.setattr(converge, "Connections", lambda: world.api)
-    monkeypatch.setattr(converge, "Enrollment", lambda *parts: _in_the_worlds_time(world, *parts))
+    monkeypatch.setattr(operation, "Connections", lambda: world.api)
+    monkeypatch.setattr(operation, "Enrollment", lambda *parts: _in_the_worlds_time(world, *parts))
     return world
 
 
@@ -144,8 +144,8 @@ def test_a_member_of_another_cluster_is_refused_with_both_names(world: World, mo
     [
         ({"name": "a-name-too-long-x"}, "name: expected at most 15"),
         ({"name": "-lab"}, "name: expected at most 15"),
-        ({"links": [*LINK, *LINK]}, "links: duplicate number"),
-        ({"links": [{"number": 0, "address": "a", "priority": 256}]}, "expected a priority from 0 to 255, found 256"),
+        ({"links": [*LINK, *LINK]}, "links: link 0 is listed twice"),
+        ({"links": [{"number": 0, "address": "a", "priority": 256}]}, "priority: expected 0 to 255, found 256"),
         ({"votes": 0}, "votes: expected 1 or more"),
         ({"nodeid": 0}, "nodeid: expected 1 or more"),
         ({"peer": {"address": None}}, "peer: address is required"),

@@ -17,8 +17,10 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks, converge, links, steps
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks, links, steps
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import gate as gate_work
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import on_cluster as flow
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate.modules import cluster_gate as operation
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import (
     Disruption,
@@ -110,10 +112,11 @@ def cluster(api, _machine, monkeypatch):  # noqa: F811
     monkeypatch.setattr(found.machine.cli, "run", found.command)
     for module in (checks, links):
         monkeypatch.setattr(module, "corosync_status", found.corosync)
-    monkeypatch.setattr(converge, "Machine", lambda: found.machine)
-    monkeypatch.setattr(converge, "connect_locally", lambda: Client(api))
-    monkeypatch.setattr(converge.Ceph, "from_module", lambda _module: found.ceph)
-    monkeypatch.setattr(converge, "Deadline", functools.partial(Deadline, sleep=lambda _seconds: None))
+    monkeypatch.setattr(operation, "Machine", lambda: found.machine)
+    monkeypatch.setattr(operation, "connect_locally", lambda: Client(api))
+    monkeypatch.setattr(operation.Ceph, "from_module", lambda _module: found.ceph)
+    for user in (operation, gate_work):
+        monkeypatch.setattr(user, "Deadline", functools.partial(Deadline, sleep=lambda _seconds: None))
     return found
 
 

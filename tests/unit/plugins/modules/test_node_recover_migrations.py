@@ -10,8 +10,8 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
 from ansible_collections.baremetal.proxmox.plugins.module_utils.datacenter.datacenter import DatacenterOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.drain.modules.node_maintenance import NodeMaintenance
-from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
-from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import converge as gate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks, gate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate.options import GateOptions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.modules.guest_migrate import GuestMigrate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ha.objects import HaGroup, HaResource, HaRule
@@ -281,10 +281,11 @@ def test_job_that_the_user_had_disabled_counts_too(site):
 
 def test_reboot_waits_for_the_end_of_the_recovery(site):
     def reboot(connect):
-        module = SimpleNamespace(params={"state": "entered", "step": "reboot", **defaults}, check_mode=True, warn=print)
-        gate.Gate(module, site.machine, lambda: connect(module), None).run()
+        module = SimpleNamespace(check_mode=True, warn=print)
+        gate.Gate(
+            module, GateOptions(state="entered", step="reboot"), site.machine, lambda: connect(module), None
+        ).run()
 
-    defaults = {name: spec["default"] for name, spec in gate.ARGUMENTS.items() if "default" in spec}
     fail_over_and_boot(site)
     with pytest.raises(Refused, match="HA could then move vm:101 to pve3"):
         site.run(reboot)

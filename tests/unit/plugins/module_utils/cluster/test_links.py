@@ -17,6 +17,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import link_change, links
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.corosync import parse_conf
+from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.modules import cluster_links
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors, reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands, files
@@ -122,8 +123,8 @@ def cluster(tmp_path, monkeypatch):
     made, clock = Cluster(tmp_path), itertools.count().__next__
     monkeypatch.setattr("os.geteuid", lambda: 0)
     monkeypatch.setattr(socket, "getaddrinfo", lookup)
-    monkeypatch.setattr(links, "Machine", lambda: made.machine)
-    monkeypatch.setattr(links, "held", lambda *_args, **_more: contextlib.nullcontext())
+    monkeypatch.setattr(cluster_links, "Machine", lambda: made.machine)
+    monkeypatch.setattr(cluster_links, "held", lambda *_args, **_more: contextlib.nullcontext())
     monkeypatch.setattr(links, "Deadline", lambda seconds: Deadline(seconds, clock=clock, sleep=lambda _seconds: None))
     monkeypatch.setattr(link_change, "write", made.write)
     return made
@@ -140,7 +141,9 @@ def nodes(networks, priority=None):
 
 
 def converge(given, check=False):
-    return links.converge(SimpleNamespace(params={"nodes": given, "timeout": 5, "variable": "links"}, check_mode=check))
+    return cluster_links.ClusterLinks().converge(
+        SimpleNamespace(params={"nodes": given, "timeout": 5, "variable": "links"}, check_mode=check)
+    )
 
 
 def refusal(cluster, given):
@@ -255,7 +258,7 @@ def test_some_nodes_can_confirm_links_but_not_change_them(cluster):
         ({"address": "a\n}"}, "expected an IP address"),
         ({"number": 0}, "link 0 is listed twice"),
         ({"number": 2}, "pve3: links: no address for link 1"),
-        ({"priority": 256}, "from 0 to 255"),
+        ({"priority": 256}, "priority: expected 0 to 255"),
         ({"priority": 3}, "one priority for all nodes"),
     ],
 )

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module C(cluster_gate)."""
+"""Holds the cluster for a disruptive step, and asks it before and after the step."""
 
 from __future__ import annotations
 
@@ -30,48 +30,16 @@ from ..interfaces import networking
 from ..lease import lock
 from ..lease.identity import Run
 from ..lease.record import Disruption, Record, State
-from ..machine.machine import Machine, require_root
+from ..machine.machine import Machine
 from ..view.cluster import ClusterView
 from . import checks, steps
 from .arming import Arming
 from .links import links
+from .options import GateOptions
 
-ARGUMENTS: dict[str, Any] = {
-    "state": {"type": "str", "choices": ["locked", "entered", "left", "unlocked"], "required": True},
-    "step": {"type": "str", "choices": ["network", "reboot", "restart"]},
-    "reason": {"type": "str", "default": "maintenance"},
-    "accept": {"type": "list", "elements": "str", "default": []},
-    "force": {"type": "bool", "default": False},
-    "require_manager": {"type": "bool", "default": True},
-    "patience": {"type": "int", "default": 600},
-    "timeout": {"type": "int", "default": 900},
-}
-REQUIRED_IF = [("state", "entered", ["step"])]
 # In C(Holder.holds), from entered to left
 _STEP = "(step)"
 _QUORUM_SECONDS = 60
-
-
-def converge(module: Any) -> dict[str, Any]:
-    require_root()
-    machine, params = Machine(), module.params
-    if not machine.has_proxmox:
-        return _result(False, False)
-    if params["state"] == "left" and read_membership(machine).mounted and not _is_open(machine):
-        return _result(False, False)
-    asks = params["state"] in ("entered", "left") and not params["force"]
-    if asks and params["state"] == "left" and not module.check_mode:
-        # Ceph's configuration is in /etc/pve
-        checks.until_back(machine, None, Deadline(params["patience"]))
-    ceph = Ceph.from_module(module) if asks else None
-    with contextlib.closing(ceph) if ceph else contextlib.nullcontext():
-        return Gate(module, machine, connect_locally, ceph).run()
-
-
-def _is_open(machine: Machine) -> bool:
-    """A step that was refused has nothing to wait for."""
-    step = Record(machine).read().steps.get(machine.hostname)
-    return step is not None and step.run == Run.current().id
 
 
 def connect_locally() -> Client:
@@ -81,9 +49,14 @@ def connect_locally() -> Client:
 
 class Gate:
     def __init__(
-        self, module: RunningModule, machine: Machine, connect: Callable[[], Client], ceph: Ceph | None
+        self,
+        module: RunningModule,
+        options: GateOptions,
+        machine: Machine,
+        connect: Callable[[], Client],
+        ceph: Ceph | None,
     ) -> None:
-        self.module, self.params, self.machine, self.ceph = module, module.params, machine, ceph
+        self.module, self.options, self.machine, self.ceph = module, options, machine, ceph
         self.node, self.record, self._connect = machine.hostname, Record(machine), connect
 
     @cached_property
@@ -95,25 +68,28 @@ class Gate:
         return Arming(self.api, self.record)
 
     def _patience(self) -> Deadline:
-        return Deadline(self.params["patience"])
+        return Deadline(self.options.patience)
+
+    def _patiently(self, wait: Callable[[Deadline], None]) -> None:
+        checks.patiently(self.module, self.options.patience, wait)
 
     def run(self) -> dict[str, Any]:
-        is_reboot = (self.params["state"], self.params["step"]) == ("entered", "reboot")
+        is_reboot = (self.options.state, self.options.step) == ("entered", "reboot")
         if is_reboot and networking.is_missing_at_boot(self.machine):
             raise InputError(f"{self.node} is not rebooted: {networking.PROBLEM}.", hint=f"{networking.ADVICE}.")
         before = self.record.read().ha is not None
         if self.module.check_mode:
-            return _result(before, self._predict(before))
+            return describe_result(before, self._predict(before))
         actions = {"locked": self.lock, "entered": self.enter, "left": self.leave, "unlocked": self.unlock}
-        actions[self.params["state"]]()
-        return _result(before, self.record.read().ha is not None)
+        actions[self.options.state]()
+        return describe_result(before, self.record.read().ha is not None)
 
     def _predict(self, disarmed: bool) -> bool:
         """Whether HA would be disarmed afterwards."""
-        if self.params["state"] != "entered":
-            return disarmed and self.params["state"] != "unlocked"
+        if self.options.state != "entered":
+            return disarmed and self.options.state != "unlocked"
         self._ask()
-        return self.params["step"] == "network" and (disarmed or (self.record.writable and self.arming.fences()))
+        return self.options.step == "network" and (disarmed or (self.record.writable and self.arming.fences()))
 
     @contextlib.contextmanager
     def _edit(self) -> Iterator[State]:
@@ -122,15 +98,15 @@ class Gate:
             yield state
 
     def lock(self) -> None:
-        with lock.leased(self.machine, self.params["reason"]):
+        with lock.leased(self.machine, self.options.reason):
             with self._edit() as state:
-                _hold(state, self.params["reason"])
+                _hold(state, self.options.reason)
             steps.end_own(self.record)
 
     def enter(self) -> None:
-        kind, force, run = self.params["step"], self.params["force"], Run.current().id
+        kind, force, run = str(self.options.step), self.options.force, Run.current().id
         if not force:
-            await_quorum(self.machine, min(self.params["patience"], _QUORUM_SECONDS))
+            await_quorum(self.machine, min(self.options.patience, _QUORUM_SECONDS))
             judge(self.module, self._quorate())
         with lock.leased(self.machine, f"{kind} of {self.node}", alone=True):
             for node, step in self.record.read().steps.items():
@@ -152,7 +128,7 @@ class Gate:
             connected = [list(link) for link, up in links(self.machine).items() if up]
             with self.record.edit() as state:
                 lock.require(state)
-                state.steps[self.node] = Disruption(kind, run, time.time() + self.params["timeout"], members, connected)
+                state.steps[self.node] = Disruption(kind, run, time.time() + self.options.timeout, members, connected)
                 _hold(state, _STEP)
 
     def _quorate(self) -> Iterator[Finding]:
@@ -163,16 +139,16 @@ class Gate:
             yield Finding("", problem, checks.advise_without_quorum(self._hint()))
 
     def _hint(self) -> str:
-        if self.params["step"] == "network":
+        if self.options.step == "network":
             return (
                 "Bring the other nodes back first. If this change repairs that, set pve_network_wait_for_cluster: false"
             )
         return "Bring the other nodes back first. Two nodes with HA resources need a QDevice"
 
     def _ask(self) -> None:
-        if self.params["force"]:
+        if self.options.force:
             return
-        kind, accept = self.params["step"], self.params["accept"]
+        kind, accept = self.options.step, self.options.accept
         judge(self.module, self._quorate())
         away = {node: why for node, why in ClusterView(self.api, self.machine).maintenance.items() if node != self.node}
         # A cluster of two has to be able to change its network and to reboot, unless HA would then fence the other node
@@ -186,23 +162,23 @@ class Gate:
         if kind == "reboot":
             ceph_record.require_finished(self.machine)
             judge(self.module, checks.check_held_guests(ClusterView(self.api, self.machine)))
-            checks.patiently(self.module, lambda deadline: checks.until_idle(self.api, self.node, deadline))
+            self._patiently(lambda deadline: checks.until_idle(self.api, self.node, deadline))
         if self.ceph:
             daemons = Daemons(self.ceph, self.node, self.module.warn)
             if away or (kind == "reboot" and len(read_membership(self.machine).members) > 2):
-                checks.patiently(self.module, lambda deadline: daemons.can_stop(accept, deadline, away))
+                self._patiently(lambda deadline: daemons.can_stop(accept, deadline, away))
             else:
-                manager = self.params["require_manager"] or kind != "restart"
-                checks.patiently(self.module, lambda deadline: daemons.until_healthy(accept, deadline, manager=manager))
+                manager = self.options.require_manager or kind != "restart"
+                self._patiently(lambda deadline: daemons.until_healthy(accept, deadline, manager=manager))
         # a node may have failed during the waits
         votes()
 
     def leave(self) -> None:
-        with lock.leased(self.machine, self.params["reason"]):
-            if not self.params["force"]:
+        with lock.leased(self.machine, self.options.reason):
+            if not self.options.force:
                 checks.until_back(self.machine, self.record.read().steps.get(self.node), self._patience())
             if self.ceph:
-                accept, manager = self.params["accept"], self.params["require_manager"]
+                accept, manager = self.options.accept, self.options.require_manager
                 daemons = Daemons(self.ceph, self.node, self.module.warn)
                 daemons.until_healthy(accept, self._patience(), manager=manager)
             with self._edit() as state:
@@ -212,14 +188,14 @@ class Gate:
                 self.arming.arm(self._patience())
 
     def unlock(self) -> None:
-        found, reason = self.record.read(), self.params["reason"]
+        found, reason = self.record.read(), self.options.reason
         if not (found.ha or lock.own(found) or self.node in found.steps):
             return
         try:
             if found.ha or self.node in found.steps:
                 with lock.leased(self.machine, reason):
-                    steps.finish_own(self.record, self._patience(), force=self.params["force"])
-            if found.ha and (self.record.writable or not self.params["force"]):
+                    steps.finish_own(self.record, self._patience(), force=self.options.force)
+            if found.ha and (self.record.writable or not self.options.force):
                 self._arm()
             if self.record.read().ha:
                 self.module.warn(
@@ -233,12 +209,12 @@ class Gate:
     def _arm(self) -> None:
         """Not while the network of a node may still roll back."""
         try:
-            with lock.leased(self.machine, self.params["reason"]):
+            with lock.leased(self.machine, self.options.reason):
                 checks.until_back(self.machine, None, self._patience())
                 steps.await_others(self.record)
-                if not self.params["force"]:
+                if not self.options.force:
                     self.arming.await_stranded(self._patience())
-            with lock.leased(self.machine, self.params["reason"], alone=True):
+            with lock.leased(self.machine, self.options.reason, alone=True):
                 self.arming.arm(self._patience())
         except Timeout as error:
             error.hint = "HA is still disarmed. The next run of site.yml or network.yml arms it."
@@ -255,7 +231,7 @@ def _drop(state: State, *reasons: str) -> None:
         holder.holds = [one for one in holder.holds if one not in reasons]
 
 
-def _result(before: bool, after: bool) -> dict[str, Any]:
+def describe_result(before: bool, after: bool) -> dict[str, Any]:
     """Whether HA is disarmed. The lock itself is no change of the cluster."""
     return {
         "changed": before != after,
