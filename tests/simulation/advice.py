@@ -89,6 +89,9 @@ def _mend_cluster(story, text):
 def _list_advised_edits(story, text):
     for variable, consent in re.findall(r"(?:add to|set) (pve_guest_\w+): \['([^']+)'\]", text):
         yield {"variable": variable, "value": sorted({*story.checkout.variables.get(variable, ()), consent})}
+    if stale := re.findall(r"not listed and would be removed, [^`]*`[^:]*Delete the old lines for `([^`]+)`", text):
+        consents = story.checkout.variables.get("pve_guest_remove", ())
+        yield {"variable": "pve_guest_remove", "value": [one for one in consents if one not in stale]}
     for moment, vmid in re.findall(r"give it rebuild: '([^']+)', and (?:add to|set) pve_guest_rebuild: \['(\d+)", text):
         yield {"variable": "pve_guests", "set": {"vmid": int(vmid), "rebuild": moment}}
     # docs/recovery.md: the removal of a node "prints the edits for the inventory"

@@ -218,7 +218,7 @@ def _list_traits(story, item):
         item["kind"]: True,
         "template": item.get("template"),
         "shared": all(volume and volume.is_shared for volume in volumes),
-        "local": not (state.list_jobs(vmid) or any(volume and volume.is_shared for volume in volumes)),
+        "local": not (state.list_jobs(vmid) or any(volume is None or volume.is_shared for volume in volumes)),
         "replicated": state.list_jobs(vmid),
         "running": guest.runs_on,
         "installed": item.get("image"),

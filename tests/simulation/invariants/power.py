@@ -27,7 +27,7 @@ def _list_requested(story, run, guest):
     """Return what the inventory asks for."""
     item, resource = run.items.get(("guest", guest.vmid), {}), run.items.get(("ha", guest.sid), {})
     consent, requested = find_consent(story, run, guest.vmid), set()
-    is_meant = item.get("name") == guest.name or consent
+    is_meant = item.get("name") == guest.name or item.get("rename") or consent
     is_removed = consent == REMOVAL and (guest.vmid not in run.after.guests or not run.is_calm)
     if is_removed or (is_meant and (item.get("running") is False or item.get("template"))):
         requested |= {STOP, RESTART}
