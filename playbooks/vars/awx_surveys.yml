@@ -217,13 +217,13 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_history_object
-        question_description: Show only the changes of this object, such as alice@pve, vm 100, or the name of a guest or
-          host. Without an answer, the inventory decides.
+        question_description: Only changes that have all of these words, such as alice@pve, vm 100, or the name of a guest
+          or host. Without an answer, the inventory decides.
         variable: pve_history_object
         required: false
         type: text
       - question_name: pve_history_runs
-        question_description: Number of recent runs to show. Without an answer, the inventory decides.
+        question_description: Maximum number of runs, from the latest on. Without an answer, the inventory decides.
         variable: pve_history_runs
         required: false
         type: integer

@@ -17,6 +17,22 @@ description:
     this order and as far as requested.
   - If the BMC lacks the virtual drive or the boot device, the module fails before its first change, also in check mode.
   - Power and network boot also work if virtual media is missing, forbidden or broken.
+requirements:
+  - sushy >= 5.11, for Redfish
+  - pyghmi >= 1.6, for IPMI
+attributes:
+  check_mode:
+    description: Returns what would change, without changing anything.
+    support: full
+  diff_mode:
+    description: Returns the state before and after.
+    support: full
+  platform:
+    description: Runs on the controller.
+    platforms: all
+    support: full
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   address:
     description: Host name or IP address of the BMC, optionally with a port.
@@ -44,8 +60,15 @@ options:
     type: bool
     default: true
   ca_path:
-    description: File with the CA certificates to trust, instead of those of the system.
+    description: File on the controller with the CA certificates to trust for the BMC, instead of those of the system.
     type: path
+  boot_mode:
+    description:
+      - Firmware mode for O(boot), and ignored without it. Some machines keep it for later boots.
+      - By default, Redfish leaves the mode as it is. IPMI cannot do that, and asks for V(uefi).
+    type: str
+    choices: [uefi, bios]
+    version_added: 0.4.0
   serial:
     description:
       - Expected serial number, or Dell service tag, of the machine. The module fails without changing anything if it differs.
@@ -89,13 +112,6 @@ options:
         that setting back, so it always reports a change. It waits for running jobs of the iDRAC regardless of O(timeout).
     type: str
     choices: [cd, disk, pxe, http]
-  boot_mode:
-    description:
-      - Firmware mode for O(boot), and ignored without it. Some machines keep it for later boots.
-      - By default, Redfish leaves the mode as it is. IPMI cannot do that, and asks for V(uefi).
-    type: str
-    choices: [uefi, bios]
-    version_added: 0.4.0
   boot_url:
     description: URL for O(boot=http). Without it, the machine asks the DHCP server. Few BMCs take a URL.
     type: str
@@ -103,22 +119,6 @@ options:
     description: Total time limit for all steps in seconds.
     type: int
     default: 300
-requirements:
-  - sushy >= 5.11, for Redfish
-  - pyghmi >= 1.6, for IPMI
-attributes:
-  check_mode:
-    description: Returns what would change, without changing anything.
-    support: full
-  diff_mode:
-    description: Returns the state before and after.
-    support: full
-  platform:
-    description: Runs on the controller.
-    platforms: all
-    support: full
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -12,8 +12,8 @@ module: certificate
 version_added: 0.1.0
 short_description: Manage the API certificate of a Proxmox VE node
 description:
-  - Uploads a custom certificate for the web interface and API of a node, or orders one from an ACME provider. The certificates
-    that the nodes of a cluster use among themselves are not changed.
+  - Uploads a custom certificate for the web interface and API of a node, or orders one from an ACME provider. The
+    certificates that the nodes of a cluster use among themselves are not changed.
   - Certificates are compared by fingerprint. Private keys are never read or returned.
   - The module waits until pveproxy has restarted and presents the new certificate.
 extends_documentation_fragment:
@@ -23,61 +23,6 @@ notes:
   - Proxmox VE renews ACME certificates automatically before they expire. O(min_days) covers failed renewals.
   - With O(api_host), only the server certificate is compared, not the whole chain.
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
-options:
-  state:
-    description:
-      - V(own) uploads O(certificate) and O(key) if the node has another certificate.
-      - V(acme) orders a certificate for the domains in the node's options (M(baremetal.proxmox.node_options)) if the node
-        has no custom certificate or one for other domains. It renews a certificate that expires in less than O(min_days).
-      - V(absent) removes the custom certificate, so that the node uses the one signed by the cluster's CA.
-    type: str
-    choices: [own, acme, absent]
-    default: own
-  certificate:
-    description:
-      - PEM certificate chain, starting with the server certificate.
-      - Required if O(state=own).
-    type: str
-  key:
-    description:
-      - PEM private key without a passphrase.
-      - Required if O(state=own).
-    type: str
-  domains:
-    description:
-      - Domains that the node's options must contain if O(state=acme). Otherwise the module fails.
-      - In check mode, they replace the current ones, which another task may still change.
-    type: list
-    elements: str
-  account:
-    description:
-      - ACME account that the node's options must name if O(state=acme). Otherwise the module fails.
-      - In check mode, it replaces the current one, which another task may still change. That predicts a new certificate.
-    type: str
-  previous_account:
-    description:
-      - ACME account that the node's options named before a task changed it. Proxmox does not record the account of a certificate.
-      - With O(state=acme), a new certificate is ordered if it differs from the current one. If the order fails, the node's
-        options get this account back.
-    type: str
-  min_days:
-    description:
-      - Minimum remaining validity in days. With O(state=acme), the certificate is renewed below this limit; with O(state=own),
-        the module returns a warning.
-    type: int
-    default: 30
-  force:
-    description: Renew the certificate in any case if O(state=acme). The task then always reports a change.
-    type: bool
-    default: false
-  revoke:
-    description: Revoke the certificate at the ACME provider if O(state=absent).
-    type: bool
-    default: false
-  timeout:
-    description: Time limit for an order in seconds. DNS validation takes at least the plugin's delay for each domain.
-    type: int
-    default: 900
 attributes:
   check_mode:
     description: Returns what would change, without changing anything.
@@ -87,6 +32,59 @@ attributes:
     support: full
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
+options:
+  state:
+    description:
+      - V(own) requires O(certificate) and O(key), and uploads them if the host has another certificate.
+      - V(acme) orders a certificate for the domains in the host's options (M(baremetal.proxmox.node_options) or
+        M(baremetal.proxmox.pbs_node_options)) if the host has no custom certificate or one for other domains. It
+        renews a certificate that expires in less than O(min_days).
+      - V(absent) removes the custom certificate. A node then uses the one signed by the cluster's CA, and a backup
+        server gets a new self-signed one.
+    type: str
+    choices: [own, acme, absent]
+    default: own
+  certificate:
+    description: Certificate of the host in PEM format, followed by its chain.
+    type: str
+  key:
+    description: Private key in PEM format, without a passphrase.
+    type: str
+  domains:
+    description:
+      - Domains that the host's options must contain if O(state=acme). Otherwise the module fails.
+      - In check mode, they replace the current ones, which another task may still change.
+    type: list
+    elements: str
+  account:
+    description:
+      - ACME account that the host's options must name if O(state=acme). Otherwise the module fails.
+      - In check mode, it replaces the current one, which another task may still change. That predicts a new certificate.
+    type: str
+  previous_account:
+    description:
+      - ACME account that the host's options named before a task changed it. Proxmox does not record the account
+        of a certificate.
+      - With O(state=acme), a new certificate is ordered if it differs from the current one. If the order fails,
+        the host's options get this account back.
+    type: str
+  min_days:
+    description: Number of days before expiry at which an ACME certificate is renewed. For your own certificate,
+      there is a warning instead.
+    type: int
+    default: 30
+  force:
+    description: Renew the certificate in any case if O(state=acme). The task then always reports a change.
+    type: bool
+    default: false
+  timeout:
+    description: Time limit for an order in seconds. DNS validation takes at least the plugin's delay for each domain.
+    type: int
+    default: 900
+  revoke:
+    description: Revoke the certificate at the ACME provider if O(state=absent).
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""

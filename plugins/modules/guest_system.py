@@ -14,6 +14,10 @@ short_description: Configure the system inside a guest
 description:
   - Installs packages, sets the time zone, shares addresses with other guests, and prepares a template.
   - Runs in the guest itself, with Debian or Ubuntu.
+extends_documentation_fragment:
+  - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   packages:
     description: Packages to install.
@@ -67,10 +71,6 @@ options:
     description: TCP port on which a shared address is tested. It does not matter whether it is open.
     type: int
     default: 22
-extends_documentation_fragment:
-  - baremetal.proxmox.node
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 """

@@ -14,17 +14,6 @@ short_description: Gather the runs that have changed a cluster
 description:
   - Reads the history on a node, as root. If it is damaged, the module warns and returns the rest.
   - Names and commits are what each controller has claimed. The cluster does not verify them.
-options:
-  object:
-    description: Only changes that have all of these words, such as V(alice@pve), V(vm 100), or the name of a guest or host.
-    type: str
-  runs:
-    description: Maximum number of runs.
-    type: int
-    default: 20
-  changes:
-    description: Maximum number of changes for each run. All if unset.
-    type: int
 attributes:
   check_mode:
     description: Runs in check mode as well, because it changes nothing.
@@ -34,6 +23,17 @@ attributes:
     support: none
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
+options:
+  object:
+    description: Only changes that have all of these words, such as V(alice@pve), V(vm 100), or the name of a guest or host.
+    type: str
+  runs:
+    description: Maximum number of runs, from the latest on.
+    type: int
+    default: 20
+  changes:
+    description: Maximum number of changes for each run. All if unset.
+    type: int
 """
 
 EXAMPLES = r"""

@@ -16,6 +16,15 @@ description:
     node. Otherwise, the history shows such a run as unfinished.
   - It also records the changes on hosts that cannot write to the cluster, such as backup servers.
   - If the run has changed nothing, it does not connect to the node. If the history cannot be written, it only warns.
+attributes:
+  check_mode:
+    description: Records nothing in check mode.
+    support: full
+  diff_mode:
+    description: Has no differences to return.
+    support: none
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   origin:
     description: Who has started the run. Set by the action plugin.
@@ -31,15 +40,6 @@ options:
     type: list
     elements: str
     default: []
-attributes:
-  check_mode:
-    description: Records nothing in check mode.
-    support: full
-  diff_mode:
-    description: Has no differences to return.
-    support: none
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -16,14 +16,14 @@ description:
   - Only the IDs that root lacks are added. No line is changed or removed.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   id_maps:
     description: Values of C(lxc.idmap) lines, such as V(u 1000 1000 1).
     type: list
     elements: str
     required: true
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 """

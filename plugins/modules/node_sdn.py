@@ -23,6 +23,8 @@ notes:
   - A default C(dnsmasq.service) that has a configuration is left alone.
   - The module does nothing on a machine without Proxmox VE.
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   dhcp:
     description: Prepare for DHCP even if no applied zone has it yet.
@@ -40,8 +42,6 @@ options:
     description: Seconds that O(verify) waits for the BGP sessions.
     type: int
     default: 60
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

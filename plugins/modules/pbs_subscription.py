@@ -17,11 +17,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.connection.backup_server
   - baremetal.proxmox.connection
-options:
-  key:
-    description: Subscription key, such as C(pbsc-0123456789).
-    type: str
-    required: true
 attributes:
   check_mode:
     description: Returns what would change, without changing anything.
@@ -31,6 +26,11 @@ attributes:
     support: full
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
+options:
+  key:
+    description: Subscription key, such as C(pve2c-0123456789) for a node or C(pbsc-0123456789) for a backup server.
+    type: str
+    required: true
 notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 """

@@ -16,11 +16,6 @@ description:
   - If the subscription is not active afterwards, the module returns a warning.
 extends_documentation_fragment:
   - baremetal.proxmox.connection
-options:
-  key:
-    description: Subscription key, such as C(pve2c-0123456789).
-    type: str
-    required: true
 attributes:
   check_mode:
     description: Returns what would change, without changing anything.
@@ -30,6 +25,11 @@ attributes:
     support: full
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
+options:
+  key:
+    description: Subscription key, such as C(pve2c-0123456789) for a node or C(pbsc-0123456789) for a backup server.
+    type: str
+    required: true
 notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 """

@@ -22,7 +22,7 @@ from typing import Any
 import pytest
 import redfish
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.module_utils.bmc.machines import ARGUMENTS, converge
+from ansible_collections.baremetal.proxmox.plugins.module_utils.bmc.modules.bmc import Bmc
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install import server as install_server
 from fileserver import FileServer
 from pve_rehearsal.rack.metal import installer
@@ -276,9 +276,8 @@ def test_running_machines_survive_foreign_images_and_switches_as_text(site: Site
     (site.state / "url").write_text("https://127.0.0.1:8443/secret/proxmox.iso")
     with FileServer({"esxi.iso": b"foreign", "proxmox.iso": b"foreign"}) as server:
         for serial, name in (("S1", "esxi.iso"), ("S2", "proxmox.iso")):
-            params = {option: spec.get("default") for option, spec in ARGUMENTS.items()}
-            params |= {**site.bmc.login, "serial": serial, "media": f"{server.url}/{name}"}
-            converge(SimpleNamespace(params=params, check_mode=False))
+            params = {**site.bmc.login, "serial": serial, "media": f"{server.url}/{name}"}
+            Bmc().converge(SimpleNamespace(params=params, check_mode=False))
     for machine in site.machines:
         machine.running = True
     site.hosts["pve3"]["pve_install_reinstall"] = True

@@ -196,9 +196,9 @@ def test_controller_gets_no_word_to_mask_everywhere():
 
 
 def test_the_text_of_a_warning_object_is_reworded():
-    warning = _messages.WarningSummary(event=_messages.Event(msg="Set serial to 1"))
+    warning = _messages.WarningSummary(event=_messages.Event(msg="set pve_guest_allow_remove: ['a']"))
     answer = hints.with_variables("bmc", {}, {"warnings": [warning]})
-    assert answer == {"warnings": ["Set pve_install_serial to 1"]}
+    assert answer == {"warnings": ["add to pve_guest_allow_remove: ['a']"]}
 
 
 def test_a_secret_of_one_test_does_not_reach_the_next():

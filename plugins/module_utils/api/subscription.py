@@ -2,15 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module C(subscription)."""
+"""The subscription key of a node or a backup server."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from contextlib import closing
 from typing import TYPE_CHECKING, Any
 
-from ..core import identifiers, wording
+from ..core import identifiers, variables, wording
 from ..core.effects import Declared
 from ..core.errors import ApiError, ConnectionLost, InputError
 from .client import Client
@@ -19,7 +17,6 @@ from .product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT
 if TYPE_CHECKING:
     from ..definitions.running_module import RunningModule
 
-ARGUMENTS: dict[str, Any] = {"key": {"type": "str", "required": True, "no_log": True}}
 SHOWN = ("status", "message", "level", "nextduedate", "productname")
 _KEYS = {
     VIRTUAL_ENVIRONMENT.title: (identifiers.SUBSCRIPTION, identifiers.SUBSCRIPTION_MEANING, "the datacenter options"),
@@ -27,16 +24,11 @@ _KEYS = {
 }
 
 
-def converge(module: RunningModule, connect: Callable[[Any], Client] = Client.from_module) -> dict[str, Any]:
-    with closing(connect(module)) as client:
-        return _converge(module, client)
-
-
-def _converge(module: RunningModule, client: Client) -> dict[str, Any]:
-    key = module.params["key"].strip()
+def set_key(module: RunningModule, client: Client, key: str) -> dict[str, Any]:
+    key = key.strip()
     form, meaning, proxy = _KEYS[client.product.title]
     if not form.fullmatch(key):
-        raise InputError(f"key: expected {meaning}.")
+        raise InputError(f"{variables.name('key')}: expected {meaning}.")
     if not client.installed:
         if not module.check_mode:
             raise client.product.not_installed()

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import re
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from dataclasses import asdict, dataclass
-from typing import Any
 
 from ..core.errors import InputError, ProxmoxError
 from ..core.wait import Deadline
+from .options import BmcOptions
 
 _ADDRESS = re.compile(r"(?P<host>\w[\w.-]*|\[[\w:.%]+\])(?::(?P<port>\d+))?/?")
 _LAST_PORT = 65535
@@ -45,12 +45,12 @@ class Product:
 
 
 class Client(ABC):
-    """The connection to the BMC of one machine. C(params) are the options of the module."""
+    """The connection to the BMC of one machine."""
 
     product: Product
 
-    def __init__(self, params: Mapping[str, Any]) -> None:
-        address = _ADDRESS.fullmatch(params["address"])
+    def __init__(self, options: BmcOptions) -> None:
+        address = _ADDRESS.fullmatch(options.address)
         if not address or not 0 < int(address["port"] or 1) <= _LAST_PORT:
             raise InputError(
                 "address: expected the host name or IP address of a BMC, optionally with a port.",
@@ -58,10 +58,10 @@ class Client(ABC):
             )
         self.host = address["host"].strip("[]")
         self.port = int(address["port"]) if address["port"] else None
-        self.params = params
+        self.options = options
         self.warnings: list[str] = []
-        self.name = f"BMC {params['address']}"
-        self.deadline = Deadline(params["timeout"])
+        self.name = f"BMC {options.address}"
+        self.deadline = Deadline(options.timeout)
 
     @abstractmethod
     def open(self) -> None:
@@ -133,7 +133,7 @@ class Client(ABC):
         self.deadline.until(f"the machine of {self.name} to be {wanted}", probe, interval=2)
 
     def wrong_machine(self, numbers: Iterable[str]) -> InputError:
-        expected, found = self.params["serial"], ", ".join(numbers)
+        expected, found = self.options.serial, ", ".join(numbers)
         if not found:
             return InputError(
                 f"{self.name} may belong to another machine: expected serial number {expected}, found none.",

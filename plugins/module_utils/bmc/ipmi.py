@@ -47,13 +47,13 @@ class Ipmi(Client):
 
     def open(self) -> None:
         for option, limit in _MOST_BYTES.items():
-            if len(self.params[option].encode()) > limit:
+            if len(getattr(self.options, option).encode()) > limit:
                 raise InputError(f"{self.name}: {option}: IPMI allows at most {limit} bytes.")
         self._log_in()
         fru = self._fru()
         # Not that of the chassis, which several machines may share
         numbers = [fru[key] for key in ("Serial Number", "Board serial number") if key in fru]
-        serial = self.params["serial"]
+        serial = self.options.serial
         if serial is not None and serial.strip() not in numbers:
             raise self.wrong_machine(numbers)
         self.product = Product(
@@ -70,7 +70,7 @@ class Ipmi(Client):
             hint = "Install the Python package pyghmi on the controller."
             raise NotInstalled(f"Python on this machine cannot talk IPMI: {error}.", hint=hint) from error
         # Given as text, a second login of this process would get pyghmi's first session, even if that is closed
-        username, password = self.params["username"].encode(), self.params["password"].encode()
+        username, password = self.options.username.encode(), self.options.password.encode()
         answer: dict[str, Any] = {}
         # Without a callback, pyghmi tries forever if a BMC ignores an unknown user
         deadline = Deadline(_LOGIN_SECONDS)
@@ -197,7 +197,7 @@ class Ipmi(Client):
     @property
     def _uefi(self) -> bool:
         """Every request names a mode, and IPMI cannot ask for that of the machine."""
-        return bool(self.params["boot_mode"] != "bios")
+        return self.options.boot_mode != "bios"
 
     def _device(self, target: str) -> int:
         supermicro = str(self.product.manufacturer).lower().startswith("supermicro")

@@ -7,9 +7,10 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import Any
 
+from ..core import variables
 from ..core.errors import InputError, ProxmoxError, Timeout
 from ..core.findings import Invalid
 from ..core.parsers import read_mac
@@ -18,6 +19,7 @@ from .client import Client, Product, State
 from .drive import MediaError
 from .idrac import Idrac
 from .media import Media
+from .options import BmcOptions
 from .service import Service
 
 # In the order of preference. None of them asks the operating system.
@@ -30,15 +32,15 @@ def _numbers(system: Any) -> list[str]:
 
 
 class Redfish(Client):
-    def __init__(self, params: Mapping[str, Any]) -> None:
-        super().__init__(params)
-        self.service = Service(self.name, params)
+    def __init__(self, options: BmcOptions) -> None:
+        super().__init__(options)
+        self.service = Service(self.name, options)
 
     def open(self) -> None:
-        self.system = self._system(self.service.log_in(), self.params["serial"])
+        self.system = self._system(self.service.log_in(), self.options.serial)
         serial = self.system.serial_number
         self.product = Product(serial and serial.strip(), self.system.manufacturer, self.system.model)
-        self.boot = NextBoot(self.service, self.system, self.params["boot_mode"], self.params["boot_url"])
+        self.boot = NextBoot(self.service, self.system, self.options.boot_mode, self.options.boot_url)
 
     def has_answered(self) -> bool:
         return self.service.has_connected
@@ -62,7 +64,8 @@ class Redfish(Client):
         numbers = dict.fromkeys(number for one in systems for number in _numbers(one))
         if serial is None:
             raise InputError(
-                f"{self.name} manages {len(systems)} machines.", hint=f"Set serial to one of: {', '.join(numbers)}."
+                f"{self.name} manages {len(systems)} machines.",
+                hint=f"Set {variables.name('serial')} to one of: {', '.join(numbers)}.",
             )
         raise self.wrong_machine(numbers)
 
@@ -84,7 +87,7 @@ class Redfish(Client):
     def state(self) -> State:
         power = self.power()
         self.media = Media(self.service, self.system)
-        if self.params["eject"] and self.media.unread and not self.media.drives:
+        if self.options.eject and self.media.unread and not self.media.drives:
             self.warnings.append(f"{self.name} does not show whether an image is inserted: {self.media.unread}")
         device = self.boot.device()
         try:

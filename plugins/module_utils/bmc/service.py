@@ -10,22 +10,27 @@ import contextlib
 import inspect
 import logging
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import Any
 
+from ..core import variables
 from ..core.errors import InputError, NotInstalled, ProxmoxError
 from .answers import is_about_license
 from .client import NoAnswer
+from .options import BmcOptions
 
-_USE_IPMI = "Without Redfish, use IPMI: set pve_install_bmc_protocol: ipmi, or the option protocol."
 # The errors of urllib3, of which sushy only keeps the text
 _NOT_CONNECTED = re.compile(r"NewConnectionError|ConnectTimeoutError|NameResolutionError")
+
+
+def _advise_ipmi() -> str:
+    return f"Without Redfish, use IPMI: set {variables.name('protocol')}: ipmi."
 
 
 class Service:
     """C(last_answer) is the latest HTTP response: sushy's actions do not return theirs."""
 
-    def __init__(self, name: str, params: Mapping[str, Any]) -> None:
+    def __init__(self, name: str, options: BmcOptions) -> None:
         try:
             import sushy
         except ImportError as error:
@@ -43,11 +48,11 @@ class Service:
         self.last_answer: Any = None
         self.has_connected = False
         self.root: Any = None
-        self._url = f"https://{params['address']}"
-        self._login = sushy.auth.SessionOrBasicAuth(username=params["username"], password=params["password"])
+        self._url = f"https://{options.address}"
+        self._login = sushy.auth.SessionOrBasicAuth(username=options.username, password=options.password)
         self.http = sushy.connector.Connector(
             self._url,
-            verify=(params["ca_path"] or True) if params["validate_certs"] else False,
+            verify=(options.ca_path or True) if options.validate_certs else False,
             response_callback=self._remember,
             connect_timeout=10,
             server_side_retries=3,
@@ -67,9 +72,11 @@ class Service:
                 self.root = self.sushy.Sushy(self._url, auth=self._login, connector=self.http)
                 systems = list(self.root.get_system_collection().get_members())
             except (self.errors.ResourceNotFoundError, self.errors.MissingAttributeError, JSONDecodeError) as error:
-                raise ProxmoxError(f"{self.name} has no usable Redfish service: {error}", hint=_USE_IPMI) from error
+                raise ProxmoxError(
+                    f"{self.name} has no usable Redfish service: {error}", hint=_advise_ipmi()
+                ) from error
         if not systems:
-            raise ProxmoxError(f"{self.name} lists no machine.", hint=_USE_IPMI)
+            raise ProxmoxError(f"{self.name} lists no machine.", hint=_advise_ipmi())
         return systems
 
     def log_out(self) -> None:
@@ -98,7 +105,7 @@ class Service:
             if "CERTIFICATE_VERIFY_FAILED" in str(error):
                 hint = "Set the CA of the BMC, or turn off the validation of its certificate."
                 raise ProxmoxError(f"{self.name} has a certificate that is not trusted.", hint=hint) from error
-            hint = f"Check its address, its network cable, and whether Redfish is enabled. {_USE_IPMI}"
+            hint = f"Check its address, its network cable, and whether Redfish is enabled. {_advise_ipmi()}"
             raise NoAnswer(f"{self.name} does not answer.", hint=hint) from error
         except UnicodeEncodeError:
             raise InputError(
@@ -108,10 +115,10 @@ class Service:
             raise ProxmoxError(f"{self.name} has sent an answer that is not JSON.") from error
         except self.errors.SushyError as error:
             if is_about_license(error):
-                raise ProxmoxError(f"{self.name} lacks a license: {error}", hint=_USE_IPMI) from error
+                raise ProxmoxError(f"{self.name} lacks a license: {error}", hint=_advise_ipmi()) from error
             if isinstance(error, self.errors.AccessError):
                 raise ProxmoxError(
                     f"{self.name} refuses the login or the operation ({error.status_code}).",
-                    hint=f"Check user name and password, and the permissions of the account. {_USE_IPMI}",
+                    hint=f"Check user name and password, and the permissions of the account. {_advise_ipmi()}",
                 ) from error
             raise ProxmoxError(f"{self.name}: {error}") from error

@@ -12,6 +12,8 @@ from ..accept.options import CanaryOptions
 from ..ceph.options import GatewayOptions, InitOptions
 from ..cluster.options import ClusterOptions
 from ..drain.options import MaintenanceOptions
+from ..health.history_options import HistoryOptions
+from ..host.guest_options import GuestSystemOptions
 from ..host.options import HostOptions
 from ..network.options import NetworkOptions
 from ..recover.options import RecoverOptions
@@ -23,6 +25,8 @@ CHECKED = (
     InitOptions,
     ClusterOptions,
     MaintenanceOptions,
+    HistoryOptions,
+    GuestSystemOptions,
     HostOptions,
     NetworkOptions,
     RecoverOptions,

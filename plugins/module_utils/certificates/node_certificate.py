@@ -33,6 +33,7 @@ from ..definitions.changes import read_present
 from ..machine.certificates import fingerprint, presented_fingerprint
 from ..machine.pem import KeyPair, blocks
 from .acme import ACCOUNTS, LETS_ENCRYPT, Configured, configured
+from .options import CertificateOptions
 
 CUSTOM = "pveproxy-ssl.pem"
 CLUSTER_SIGNED = "pve-ssl.pem"
@@ -138,11 +139,10 @@ class NodeCertificate:
         return None
 
     def plan_acme(
-        self, params: Mapping[str, Any], before: Mapping[str, Any], now: float, check: bool
+        self, options: CertificateOptions, before: Mapping[str, Any], now: float, check: bool
     ) -> CertificateChange | None:
-        """C(params): the options of the module."""
-        found = self._configured(params["domains"], check)
-        account = params["account"] or found.account
+        found = self._configured(options.domains, check)
+        account = options.account or found.account
         if account != found.account and not check:
             problem = f"account: expected {account} in the node's options, found {found.account}."
             raise InputError(f"{problem} Nothing was changed.", hint=SET_DOMAINS)
@@ -154,14 +154,14 @@ class NodeCertificate:
             return CertificateChange(
                 "order", f"the certificate is for {', '.join(sorted(before['san'])) or 'no name'}", after
             )
-        if (previous := params["previous_account"] or found.account) != account:
+        if (previous := options.previous_account or found.account) != account:
             return CertificateChange("order", f"the certificate is from the account {previous}", after)
         if _STAGING in before.get("issuer", "") and self._directory(account) == LETS_ENCRYPT:
             return CertificateChange("order", "the certificate is from the staging CA of Let's Encrypt", after)
         left = (before["notafter"] - now) / DAY
-        if left < params["min_days"]:
+        if left < options.min_days:
             return CertificateChange("renew", f"it expires in {max(0, int(left))} days", after)
-        return CertificateChange("renew", "force is set", after) if params["force"] else None
+        return CertificateChange("renew", "force is set", after) if options.force else None
 
     def _directory(self, account: str) -> str | None:
         """None for an API token, which may not read accounts, and for an account that check mode has not registered."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from ipaddress import ip_address
+from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
 from ..apt.options import PackageOptions
@@ -21,28 +21,11 @@ from ..definitions.option import read_options
 from ..machine.configuration import DAEMON_RELOAD, Configuration, Context, Setting
 from ..machine.machine import Machine, require_root
 from . import keepalived, locales, service_check
+from .guest_options import GuestSystemOptions
 from .time_zones import time_zone
 
 if TYPE_CHECKING:
     from ..definitions.running_module import RunningModule
-
-ARGUMENTS: dict[str, Any] = {
-    "packages": {"type": "list", "elements": "str", "default": []},
-    "timezone": {"type": "str"},
-    "locale": {"type": "str"},
-    "pairs": {
-        "type": "list",
-        "elements": "dict",
-        "default": [],
-        "options": {
-            "address": {"type": "str", "required": True},
-            "guests": {"type": "list", "elements": "str", "required": True},
-            "check": {"type": "dict", "options": service_check.SPEC},
-        },
-    },
-    "template": {"type": "bool", "default": False},
-    "port": {"type": "int", "default": 22},
-}
 
 # A clone has the SSH host keys of its template, but a machine ID of its own
 _HOST_KEYS = """[Unit]
@@ -61,25 +44,27 @@ WantedBy=multi-user.target
 """
 
 
-def converge(module: RunningModule) -> dict[str, Any]:
+def configure_guest(module: RunningModule, options: GuestSystemOptions) -> dict[str, Any]:
     require_root()
-    machine, params, check = Machine(), module.params, module.check_mode
+    machine, check = Machine(), module.check_mode
     _require_debian(machine)
-    addresses = _addresses(machine) if params["pairs"] else {}
-    pairs = [_canonical(one) for one in params["pairs"]]
+    addresses = _addresses(machine) if options.pairs else {}
+    pairs = [asdict(pair) for pair in options.pairs]
+    for pair in pairs:
+        refuse([one.inside("pairs.check") for one in service_check.problems(pair["check"])])
     try:
-        locale = params.get("locale") and locales.read_locale(params["locale"])
+        locale = options.locale and locales.read_locale(options.locale)
     except Invalid as error:
         raise InputError(f"{error.finding}.") from None
     text = _keepalived(pairs, addresses)
-    wanted = [*params["packages"], *(["tzdata"] if params["timezone"] else []), *(["keepalived"] if text else [])]
+    wanted = [*options.packages, *(["tzdata"] if options.timezone else []), *(["keepalived"] if text else [])]
     wanted += ["locales"] if locale and locale not in locales.BUILT_IN else []
     packages = ensure(machine, read_options(PackageOptions, {"name": wanted}), check=check)
-    settings = list(time_zone(params["timezone"], Context(machine, check))) if params["timezone"] else []
+    settings = list(time_zone(options.timezone, Context(machine, check))) if options.timezone else []
     settings += locales.settings(machine, locale) if locale else []
     settings += service_check.settings(machine, pairs, addresses) if text else []
     settings += keepalived.settings(machine, text) if text else []
-    settings += _template() if params["template"] else []
+    settings += _template() if options.template else []
     configured = Configuration(machine, settings).result(check=check)
     # the service of a new guest may still lack its configuration, and then neither guest has the address
     failing = [] if check else [one["address"] for one in pairs if service_check.fails(machine, one)]
@@ -90,22 +75,10 @@ def converge(module: RunningModule) -> dict[str, Any]:
         "changed": packages["changed"] or configured["changed"],
         "installed": packages["installed"],
         "files": configured["files"],
-        "shared": [] if check else keepalived.shared(machine, shared, params["port"], changed=configured["changed"]),
+        "shared": [] if check else keepalived.shared(machine, shared, options.port, changed=configured["changed"]),
         "diff": [packages["diff"], *configured["diff"]],
     }
     return wording.combined(result, *wording.installed(packages["installed"]), *configured.changes)
-
-
-def _canonical(pair: Mapping[str, Any]) -> dict[str, Any]:
-    """With the addresses as the kernel shows them."""
-    try:
-        address, *guests = map(ip_address, [pair["address"], *pair["guests"]])
-    except ValueError as error:
-        raise InputError(f"pairs: {error}.") from None
-    if any(one.version != address.version for one in guests):
-        raise InputError(f"pairs: {address} requires the IPv{address.version} addresses of its guests.")
-    refuse([one.inside("pairs.check") for one in service_check.problems(pair.get("check"))])
-    return {"address": str(address), "guests": list(map(str, guests)), "check": pair.get("check")}
 
 
 def _require_debian(machine: Machine) -> None:

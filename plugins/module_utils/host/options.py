@@ -134,3 +134,9 @@ def map_variables(role: str) -> dict[str, str]:
     """Return the variables that a role has for these settings, by option."""
     declared = options_of(HostOptions)
     return {name: f"{role}_{name}" for name in declared if f"{role}_{name}" in declared[name].variables}
+
+
+@dataclass(frozen=True, kw_only=True)
+class SubscriptionOptions:
+    key: str = option(no_log=True, origin="pve_host_subscription_key pbs_server_subscription_key")
+    """Subscription key, such as C(pve2c-0123456789) for a node or C(pbsc-0123456789) for a backup server."""

@@ -22,7 +22,6 @@ from ..machine.configuration import Setting
 from ..machine.machine import Machine
 from .keepalived import MANAGED
 
-SPEC: dict[str, Any] = {"service": {"type": "str"}, "port": {"type": "int"}, "command": {"type": "str"}}
 _DIRECTORY = "/etc/keepalived"
 # keepalived disables a script whose path leads through a link, as /bin is
 _SHELL = "/usr/bin/bash"

@@ -17,6 +17,7 @@ from ansible.playbook.task import Task
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ...module_utils.health.history_options import RecordOptions
 from ...module_utils.history import recorder
 from ...module_utils.history.events import OF_CHANGES, RUN_FAILED, Event, short
 from ..common import ledger
@@ -115,13 +116,13 @@ class Delivers(ActionBase):
     def deliver(self, events: Sequence[Event], variables: Variables, *, with_kept: bool = False) -> None:
         """Record events on the host of this task, in one remote execution that cannot fail the task."""
         kept = ledger.kept() if with_kept else {}
-        arguments = {
-            "origin": asdict(origin.of_run(variables)),
-            "events": [one.line() for one in events],
-            "earlier": [line for lines in kept.values() for line in lines],
-        }
+        options = RecordOptions(
+            origin=asdict(origin.of_run(variables)),
+            events=[one.line() for one in events],
+            earlier=[line for lines in kept.values() for line in lines],
+        )
         try:
-            answer = self._execute_module("baremetal.proxmox.history_record", arguments, task_vars=variables)
+            answer = self._execute_module("baremetal.proxmox.history_record", asdict(options), task_vars=variables)
         except AnsibleError:
             answer = {"problem": "the host does not answer"}
         finally:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import Literal
 
 
 @dataclass(frozen=True)
@@ -14,7 +15,7 @@ class Method:
     """C(device): the boot device for a BMC, if it has one for this. C(reboot_mode): what the installer does at its end."""
 
     name: str
-    device: str | None
+    device: Literal["cd", "pxe", "http"] | None
     reboot_mode: str
     over_network: bool = False
 

@@ -10,11 +10,6 @@ import re
 
 from .context import Data
 
-# For options that only the command line sets, or that have no variable
-PHRASES = {
-    ", or the option protocol": "",
-    "Set serial to": "Set pve_install_serial to",
-}
 # A list of the inventory may have other consents, which "set" would overwrite
 _CONSENT = re.compile(r"\bset (?=(?:pve|pbs)_\w+: \[(?!\]))")
 # Of an answer, and of a line of the plan
@@ -51,7 +46,4 @@ def _reworded(message: object) -> object:
         original = getattr(getattr(message, "event", None), "msg", "")
         reworded = _reworded(original)
         return message if reworded == original else reworded
-    text = message
-    for phrase, replacement in PHRASES.items():
-        text = text.replace(phrase, replacement)
-    return _CONSENT.sub("add to ", text)
+    return _CONSENT.sub("add to ", message)

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Installs packages, sets the time zone, and shares an address with other guests, in guests with Debian or Ubuntu.
     options:
-      guest_system_packages:
+      guest_system_packages:  # generated
         type: list
         elements: str
         default: []
@@ -18,13 +18,13 @@ argument_specs:
         type: str
         default: ''
         description: Default locale, such as V(en_US.UTF-8). If empty, the current setting is kept.
-      guest_system_pairs:
+      guest_system_pairs:  # generated
         type: list
         elements: dict
         default: []
-        description: >-
-          Addresses that the guest shares with other guests. One guest holds the address, and another takes over if that guest
-          fails.
+        description: Addresses that the guest shares with others. keepalived gives each of them to one guest, and to another
+          one if that fails. The module replaces C(/etc/keepalived/keepalived.conf), and waits until each address is in
+          use.
         options:
           address:
             type: str
@@ -34,13 +34,12 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: >-
-              Addresses of all guests that share the address, in the order in which they take over. All addresses must have
-              the same IP version.
+            description: Addresses of all guests that share the address, in the order in which they take over. All addresses
+              must have the same IP version.
           check:
             type: dict
             version_added: 0.3.0
-            description: Health checks. A guest only holds the address while all checks succeed inside that guest.
+            description: A guest only has the address while all of these succeed in it.
             options:
               service:
                 type: str
@@ -51,7 +50,7 @@ argument_specs:
               command:
                 type: str
                 description: A shell command that has to succeed within five seconds. It runs as root.
-      guest_system_template:
+      guest_system_template:  # generated
         type: bool
         default: false
         description: Prepare the guest for cloning, so that each clone gets its own machine ID and SSH host keys.

@@ -108,15 +108,15 @@ argument_specs:
         default: false
         version_added: 0.3.0
         description: Reboot the server if a setting requires it, as soon as no backup or job is running.
-      pbs_server_certificate_pem:
+      pbs_server_certificate_pem:  # generated
         type: str
+        description: Certificate of the host in PEM format, followed by its chain.
         version_added: 0.3.0
-        description: Certificate of the server in PEM format, followed by its chain.
-      pbs_server_certificate_key:
+      pbs_server_certificate_key:  # generated
         type: str
         no_log: true
-        version_added: 0.3.0
         description: Private key in PEM format, without a passphrase.
+        version_added: 0.3.0
       pbs_server_certificate_domains:
         type: list
         elements: dict
@@ -139,13 +139,12 @@ argument_specs:
         default: default
         version_added: 0.3.0
         description: ACME account of the server.
-      pbs_server_certificate_min_days:
+      pbs_server_certificate_min_days:  # generated
         type: int
         default: 30
+        description: Number of days before expiry at which an ACME certificate is renewed. For your own certificate, there
+          is a warning instead.
         version_added: 0.3.0
-        description: >-
-          Number of days before expiry at which an ACME certificate is renewed. For your own certificate, the role prints a
-          warning instead.
       pbs_server_certificate_absent:
         type: bool
         default: false

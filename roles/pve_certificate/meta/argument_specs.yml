@@ -7,10 +7,10 @@ argument_specs:
         certificate.
       - ACME accounts and plugins are shared by the whole cluster.
     options:
-      pve_certificate_pem:
+      pve_certificate_pem:  # generated
         type: str
-        description: Certificate of this node in PEM format, followed by its chain.
-      pve_certificate_key:
+        description: Certificate of the host in PEM format, followed by its chain.
+      pve_certificate_key:  # generated
         type: str
         no_log: true
         description: Private key in PEM format, without a passphrase.
@@ -33,12 +33,11 @@ argument_specs:
         type: str
         default: default
         description: ACME account of this node.
-      pve_certificate_min_days:
+      pve_certificate_min_days:  # generated
         type: int
         default: 30
-        description: >-
-          Number of days before expiry at which an ACME certificate is renewed. For your own certificate, the role prints a
-          warning instead.
+        description: Number of days before expiry at which an ACME certificate is renewed. For your own certificate, there
+          is a warning instead.
       pve_certificate_absent:
         type: bool
         default: false

@@ -12,10 +12,11 @@ argument_specs:
         description: >-
           Whether a playbook records the end of the run. Set it to C(false) when you import one of the collection's playbooks
           in the middle of your own playbook.
-      pve_history_object:
+      pve_history_object:  # generated
         type: str
-        description: Show only the changes of this object, such as C(alice@pve), C(vm 100), or the name of a guest or host.
-      pve_history_runs:
+        description: Only changes that have all of these words, such as V(alice@pve), V(vm 100), or the name of a guest
+          or host.
+      pve_history_runs:  # generated
         type: int
         default: 20
-        description: Number of recent runs to show.
+        description: Maximum number of runs, from the latest on.

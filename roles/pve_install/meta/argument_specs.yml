@@ -25,13 +25,13 @@ argument_specs:
         type: str
         no_log: true
         description: Password for the BMC.
-      pve_install_bmc_validate_certs:
+      pve_install_bmc_validate_certs:  # generated
         type: bool
         default: true
         description: Whether to validate the certificate of the BMC.
-      pve_install_bmc_ca_path:
+      pve_install_bmc_ca_path:  # generated
         type: path
-        description: File on the controller with the CA certificates of the BMCs. By default, the system's trust store is used.
+        description: File on the controller with the CA certificates to trust for the BMC, instead of those of the system.
       pve_install_method:
         type: str
         choices: [media, pxe, http, stick]

@@ -17,7 +17,6 @@ from ...security import accounts
 
 class AccessInfo(Operation):
     module = "access_info"
-    arguments = {}
     connection = CONNECTION_SPEC
     api = True
 

@@ -6,19 +6,34 @@
 
 from __future__ import annotations
 
+import contextlib
+
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
-from ..machines import ARGUMENTS, RELATIONS, converge
+from ...definitions.option import read_options
+from ..client import NoAnswer
+from ..ipmi import Ipmi
+from ..machines import control_machine
+from ..options import BmcOptions
+from ..redfish import Redfish
 
 
 class Bmc(Operation):
     module = "bmc"
-    arguments = ARGUMENTS
-    relations = RELATIONS
+    options = BmcOptions
+    relations = {"mutually_exclusive": [("media", "eject"), ("power", "reset")], "required_by": {"boot_url": ["boot"]}}
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        options = read_options(BmcOptions, module.params)
+        bmc = Ipmi(options) if options.protocol == "ipmi" else Redfish(options)
+        with contextlib.closing(bmc):
+            try:
+                bmc.open()
+            except NoAnswer as error:
+                error.fields["silent"] = not bmc.has_answered()
+                raise
+            return control_machine(module, bmc)
 
     documentation = """
 short_description: Control power, virtual media and boot device of a machine
@@ -28,62 +43,6 @@ description:
     order and as far as requested.
   - If the BMC lacks the virtual drive or the boot device, the module fails before its first change, also in check mode.
   - Power and network boot also work if virtual media is missing, forbidden or broken.
-options:
-  address:
-    description: Host name or IP address of the BMC, optionally with a port.
-  protocol:
-    description:
-      - Protocol of the BMC. The default port is 443 for V(redfish), and UDP 623 for V(ipmi).
-      - V(ipmi) refuses O(media) and O(boot=http), has nothing to O(eject), and cannot show O(mac). It compares O(serial) with
-        the numbers of product and board in the FRU data.
-    version_added: 0.4.0
-  username:
-    description: User name. The account needs permission to change power and virtual media.
-  password:
-    description: Password.
-  validate_certs:
-    description: Whether to validate the certificate of the BMC.
-  ca_path:
-    description: File with the CA certificates to trust, instead of those of the system.
-  serial:
-    description:
-      - Expected serial number, or Dell service tag, of the machine. The module fails without changing anything if it differs.
-      - Required if the BMC manages several machines.
-  mac:
-    description: MAC address of one of the machine's NICs, for RV(identified).
-    version_added: 0.4.0
-  require_identity:
-    description: Fail without changing anything unless the machine is off or RV(identified).
-    version_added: 0.4.0
-  wait_for:
-    description: >-
-      Wait until the machine is on or off before any other step, for example for an installer that turns it off at the end.
-      Ignored in check mode.
-  power:
-    description: Power state. V(off) does not shut down the operating system.
-  reset:
-    description: Restart the machine as the last step, without shutting down the operating system. This is always a change.
-    version_added: 0.3.0
-  media:
-    description: >-
-      URL of an ISO image for the virtual CD drive. The BMC has to reach it. Any other image is ejected. The module waits until
-      the drive has the image.
-  eject:
-    description: Whether to eject the image.
-  boot:
-    description:
-      - Device for the next boot only. V(http) is UEFI HTTP boot.
-      - iDRAC 8, iDRAC 9 before firmware 6.0, and iDRAC 10 get V(cd) through an action of Dell. The module does not read that
-        setting back, so it always reports a change. It waits for running jobs of the iDRAC regardless of O(timeout).
-  boot_mode:
-    description:
-      - Firmware mode for O(boot), and ignored without it. Some machines keep it for later boots.
-      - By default, Redfish leaves the mode as it is. IPMI cannot do that, and asks for V(uefi).
-    version_added: 0.4.0
-  boot_url:
-    description: URL for O(boot=http). Without it, the machine asks the DHCP server. Few BMCs take a URL.
-  timeout:
-    description: Total time limit for all steps in seconds.
 requirements:
   - sushy >= 5.11, for Redfish
   - pyghmi >= 1.6, for IPMI

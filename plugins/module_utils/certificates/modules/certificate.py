@@ -12,13 +12,15 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import CONNECTION_SPEC, Client
 from ...definitions.operation import Operation, Result
-from ..converge import ARGUMENTS, converge
+from ...definitions.option import read_options
 from ..node_certificate import Endpoint
+from ..options import NodeCertificateOptions
+from ..replacing import replace_certificate
 
 
 class Certificate(Operation):
     module = "certificate"
-    arguments = ARGUMENTS
+    options = NodeCertificateOptions
     connection = CONNECTION_SPEC
     relations = {"required_if": [("state", "own", ["certificate", "key"])]}
     planned = True
@@ -30,7 +32,8 @@ class Certificate(Operation):
         self.connect, self.endpoint = connect, endpoint
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module, self.connect, self.endpoint or Endpoint.from_params(module.params))
+        options = read_options(NodeCertificateOptions, module.params)
+        return replace_certificate(module, options, self.connect, self.endpoint or Endpoint.from_params(module.params))
 
     documentation = """
 short_description: Manage the API certificate of a Proxmox VE node
@@ -45,44 +48,6 @@ notes:
   - Before anything is changed, C(openssl) validates certificate and key on the machine that runs the module.
   - Proxmox VE renews ACME certificates automatically before they expire. O(min_days) covers failed renewals.
   - With O(api_host), only the server certificate is compared, not the whole chain.
-options:
-  state:
-    description:
-      - V(own) uploads O(certificate) and O(key) if the node has another certificate.
-      - V(acme) orders a certificate for the domains in the node's options (M(baremetal.proxmox.node_options)) if the node has
-        no custom certificate or one for other domains. It renews a certificate that expires in less than O(min_days).
-      - V(absent) removes the custom certificate, so that the node uses the one signed by the cluster's CA.
-  certificate:
-    description:
-      - PEM certificate chain, starting with the server certificate.
-      - Required if O(state=own).
-  key:
-    description:
-      - PEM private key without a passphrase.
-      - Required if O(state=own).
-  domains:
-    description:
-      - Domains that the node's options must contain if O(state=acme). Otherwise the module fails.
-      - In check mode, they replace the current ones, which another task may still change.
-  account:
-    description:
-      - ACME account that the node's options must name if O(state=acme). Otherwise the module fails.
-      - In check mode, it replaces the current one, which another task may still change. That predicts a new certificate.
-  previous_account:
-    description:
-      - ACME account that the node's options named before a task changed it. Proxmox does not record the account of a certificate.
-      - With O(state=acme), a new certificate is ordered if it differs from the current one. If the order fails, the node's
-        options get this account back.
-  min_days:
-    description:
-      - Minimum remaining validity in days. With O(state=acme), the certificate is renewed below this limit; with O(state=own),
-        the module returns a warning.
-  force:
-    description: Renew the certificate in any case if O(state=acme). The task then always reports a change.
-  revoke:
-    description: Revoke the certificate at the ACME provider if O(state=absent).
-  timeout:
-    description: Time limit for an order in seconds. DNS validation takes at least the plugin's delay for each domain.
 attributes:
   check_mode:
     description: Returns what would change, without changing anything.

@@ -8,27 +8,26 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ...core.errors import InputError
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...history import reading
+from ..history_options import HistoryOptions
 
 
 class HistoryInfo(Operation):
     module = "history_info"
-    arguments = {"object": {"type": "str"}, "runs": {"type": "int", "default": 20}, "changes": {"type": "int"}}
+    options = HistoryOptions
 
     def converge(self, module: AnsibleModule) -> Result:
-        wanted, runs, changes = module.params["object"] or "", module.params["runs"], module.params["changes"]
-        for name in ("runs", "changes"):
-            if module.params[name] is not None and module.params[name] < 1:
-                raise InputError(f"{name}: expected at least 1, found {module.params[name]}.")
+        options = read_options(HistoryOptions, module.params)
+        wanted = options.object or ""
         history = reading.read()
         for problem in history.problems:
             module.warn(problem)
         found = [one for one in history.records.values() if one.changes(wanted)]
         return {
             "changed": False,
-            "runs": [one.as_dict(wanted, changes) for one in found[::-1][:runs]],
+            "runs": [one.as_dict(wanted, options.changes) for one in found[::-1][: options.runs]],
             "total": len(found),
             "quorate": history.quorate,
             "trimmed": history.full,
@@ -40,13 +39,6 @@ short_description: Gather the runs that have changed a cluster
 description:
   - Reads the history on a node, as root. If it is damaged, the module warns and returns the rest.
   - Names and commits are what each controller has claimed. The cluster does not verify them.
-options:
-  object:
-    description: Only changes that have all of these words, such as V(alice@pve), V(vm 100), or the name of a guest or host.
-  runs:
-    description: Maximum number of runs.
-  changes:
-    description: Maximum number of changes for each run. All if unset.
 attributes:
   check_mode:
     description: Runs in check mode as well, because it changes nothing.

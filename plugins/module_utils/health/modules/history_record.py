@@ -11,28 +11,27 @@ from ansible.module_utils.basic import AnsibleModule
 from ...core import errors
 from ...core.secrecy import masking
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...history import reading, store
 from ...history.events import Event, Origin
+from ..history_options import RecordOptions
 
 
 class HistoryRecord(Operation):
     module = "history_record"
-    arguments = {
-        "origin": {"type": "dict", "default": {}},
-        "events": {"type": "list", "elements": "str", "default": []},
-        "earlier": {"type": "list", "elements": "str", "default": []},
-    }
+    options = RecordOptions
 
     def run(self) -> None:
         """Ansible would copy all events into one line of the journal."""
-        errors.run(masking.Module(argument_spec=self.arguments, supports_check_mode=True, no_log=True), self.converge)
+        errors.run(masking.Module(no_log=True, **self.module_options()), self.converge)
 
     def converge(self, module: AnsibleModule) -> Result:
         if module.check_mode:
             return {"changed": False}
-        origin = Origin.of(module.params["origin"])
-        events = [Event.parse(line) for line in module.params["events"]]
-        earlier = [Event.parse(line) for line in module.params["earlier"]]
+        options = read_options(RecordOptions, module.params)
+        origin = Origin.of(options.origin)
+        events = [Event.parse(line) for line in options.events]
+        earlier = [Event.parse(line) for line in options.earlier]
         store.log(origin, events)
         if earlier and (record := reading.read(origin.run).records.get(origin.run)):
             earlier = list(filter(record.lacks, earlier))
@@ -48,13 +47,6 @@ description:
     Otherwise, the history shows such a run as unfinished.
   - It also records the changes on hosts that cannot write to the cluster, such as backup servers.
   - If the run has changed nothing, it does not connect to the node. If the history cannot be written, it only warns.
-options:
-  origin:
-    description: Who has started the run. Set by the action plugin.
-  events:
-    description: New lines of the history. Set by the action plugin.
-  earlier:
-    description: Lines that the cluster may lack. Set by the action plugin.
 attributes:
   check_mode:
     description: Records nothing in check mode.

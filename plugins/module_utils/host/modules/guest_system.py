@@ -9,54 +9,24 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
-from ..guest_system import ARGUMENTS, converge
+from ...definitions.option import read_options
+from ..guest_options import GuestSystemOptions
+from ..guest_system import configure_guest
 
 
 class GuestSystem(Operation):
     module = "guest_system"
-    arguments = ARGUMENTS
+    options = GuestSystemOptions
     planned = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module)
+        return configure_guest(module, read_options(GuestSystemOptions, module.params))
 
     documentation = """
 short_description: Configure the system inside a guest
 description:
   - Installs packages, sets the time zone, shares addresses with other guests, and prepares a template.
   - Runs in the guest itself, with Debian or Ubuntu.
-options:
-  packages:
-    description: Packages to install.
-  timezone:
-    description: Time zone, such as V(Europe/Vienna).
-  locale:
-    description: Default locale, such as V(en_US.UTF-8). It is generated if necessary.
-  pairs:
-    description:
-      - Addresses that the guest shares with others. keepalived gives each of them to one guest, and to another one if that fails.
-      - The module replaces C(/etc/keepalived/keepalived.conf), and waits until each address is in use.
-    suboptions:
-      address:
-        description: The shared IPv4 or IPv6 address. Its last byte is the VRRP router ID.
-      guests:
-        description: >-
-          Addresses of all guests that share the address, in the order in which they take over. All addresses must have the
-          same IP version.
-      check:
-        description: A guest only has the address while all of these succeed in it.
-        version_added: 0.3.0
-        suboptions:
-          service:
-            description: A systemd unit that has to be active.
-          port:
-            description: A TCP port that has to accept connections.
-          command:
-            description: A shell command that has to succeed within five seconds. It runs as root.
-  template:
-    description: Prepare the guest for cloning, so that each clone gets its own machine ID and SSH host keys.
-  port:
-    description: TCP port on which a shared address is tested. It does not matter whether it is open.
 extends_documentation_fragment:
   - baremetal.proxmox.node
 """

@@ -9,30 +9,26 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ...core import wording
-from ...core.errors import InputError
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.files import write
 from ...machine.machine import Machine
 from .. import subordinate_ids
+from ..guest_options import IdRangeOptions
 
 
 class NodeIdRanges(Operation):
     module = "node_id_ranges"
-    arguments = {"id_maps": {"type": "list", "elements": "str", "required": True}}
+    options = IdRangeOptions
     planned = True
 
     def converge(self, module: AnsibleModule) -> Result:
         machine = Machine()
-        id_maps = [id_map.strip() for id_map in module.params["id_maps"]]
-        for id_map in id_maps:
-            if not subordinate_ids.ID_MAP.fullmatch(id_map):
-                raise InputError(
-                    f"{machine.hostname}: id_maps: expected a map such as 'u 1000 1000 1', found {id_map!r}."
-                )
+        options = read_options(IdRangeOptions, module.params)
         changes, diff = [], []
         for kind, path in subordinate_ids.FILES.items():
             before = machine.read(path) or ""
-            missing = subordinate_ids.find_missing_lines(kind, id_maps, before)
+            missing = subordinate_ids.find_missing_lines(kind, options.id_maps, before)
             if not missing:
                 continue
             after = "\n".join([*before.splitlines(), *missing, ""])
@@ -49,9 +45,6 @@ description:
   - Adds lines for root to C(/etc/subuid) and C(/etc/subgid), so that containers with these ID maps can start on the node.
   - Only the IDs that root lacks are added. No line is changed or removed.
 extends_documentation_fragment: [baremetal.proxmox.node]
-options:
-  id_maps:
-    description: Values of C(lxc.idmap) lines, such as V(u 1000 1000 1).
 """
     examples = """
 - name: Let a container use the user and group 1000 of the node

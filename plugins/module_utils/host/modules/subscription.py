@@ -7,17 +7,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import closing
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import CONNECTION_SPEC, Client
-from ...api.subscription import ARGUMENTS, converge
+from ...api.subscription import set_key
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
+from ..options import SubscriptionOptions
 
 
 class Subscription(Operation):
     module = "subscription"
-    arguments = ARGUMENTS
+    options = SubscriptionOptions
     connection = CONNECTION_SPEC
     planned = True
     api = True
@@ -26,7 +29,9 @@ class Subscription(Operation):
         self.connect = connect
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module, self.connect)
+        options = read_options(SubscriptionOptions, module.params)
+        with closing(self.connect(module)) as client:
+            return set_key(module, client, options.key)
 
     documentation = """
 short_description: Set the subscription key of a Proxmox VE node
@@ -35,9 +40,6 @@ description:
   - If the subscription is not active afterwards, the module returns a warning.
 extends_documentation_fragment:
   - baremetal.proxmox.connection
-options:
-  key:
-    description: Subscription key, such as C(pve2c-0123456789).
 attributes:
   check_mode:
     description: Returns what would change, without changing anything.

@@ -11,22 +11,25 @@ from contextlib import closing
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import BACKUP_CONNECTION_SPEC, Client
-from ...certificates.converge import ARGUMENTS, converge
 from ...certificates.modules.certificate import Certificate
+from ...certificates.options import CertificateOptions
+from ...certificates.replacing import replace_certificate
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from .. import server_certificate
 from ..server_certificate import ServerCertificate
 
 
 class PbsCertificate(Operation):
     module = "pbs_certificate"
-    arguments = {name: option for name, option in ARGUMENTS.items() if name != "revoke"}
+    options = CertificateOptions
     connection = BACKUP_CONNECTION_SPEC
     relations = Certificate.relations
     planned = True
     api = True
 
     def converge(self, module: AnsibleModule) -> Result:
+        options = read_options(CertificateOptions, module.params)
         endpoint = server_certificate.endpoint(module.params)
 
         def in_force() -> str | None:
@@ -35,7 +38,7 @@ class PbsCertificate(Operation):
                 return certificate.in_force() if client.installed else None
 
         previous = None if module.check_mode else in_force()
-        result = converge(module, Client.backup_server, endpoint, ServerCertificate)
+        result = replace_certificate(module, options, Client.backup_server, endpoint, ServerCertificate)
         if not result["changed"] or module.check_mode:
             return result
         # a remote connection may not trust the new one
@@ -56,33 +59,6 @@ notes:
   - Clients that trust the server by its fingerprint refuse a new certificate. M(baremetal.proxmox.storage_pbs_fingerprint)
     updates a cluster.
   - The server renews an ACME certificate by itself, which changes its fingerprint, too.
-options:
-  state:
-    description:
-      - V(own) uploads O(certificate) and O(key) if the server has another certificate.
-      - V(acme) orders a certificate for the domains in the server's options (M(baremetal.proxmox.pbs_node_options)) if it has
-        a self-signed certificate or one for other domains. It renews a certificate that expires in less than O(min_days).
-      - V(absent) replaces a custom certificate with a new self-signed one.
-  certificate:
-    description: PEM certificate chain, starting with the server certificate. Required if O(state=own).
-  key:
-    description: PEM private key without a passphrase. Required if O(state=own).
-  domains:
-    description: Domains that the server's options must contain if O(state=acme). In check mode, they replace the current ones.
-  account:
-    description: ACME account that the server's options must name if O(state=acme). In check mode, it replaces the current one.
-  previous_account:
-    description:
-      - ACME account that the server's options named before a task changed it. A new certificate is ordered if it differs from
-        the current one. If the order fails, the options get this account back.
-  min_days:
-    description:
-      - Minimum remaining validity in days. With O(state=acme), the certificate is renewed below this limit; with O(state=own),
-        the module returns a warning.
-  force:
-    description: Renew the certificate in any case if O(state=acme). The task then always reports a change.
-  timeout:
-    description: Time limit for an order in seconds.
 attributes:
   check_mode:
     description: Returns what would change, without changing anything.

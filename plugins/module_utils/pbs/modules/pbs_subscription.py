@@ -6,22 +6,28 @@
 
 from __future__ import annotations
 
+from contextlib import closing
+
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import BACKUP_CONNECTION_SPEC, Client
-from ...api.subscription import ARGUMENTS, converge
+from ...api.subscription import set_key
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
+from ...host.options import SubscriptionOptions
 
 
 class PbsSubscription(Operation):
     module = "pbs_subscription"
-    arguments = ARGUMENTS
+    options = SubscriptionOptions
     connection = BACKUP_CONNECTION_SPEC
     planned = True
     api = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return converge(module, Client.backup_server)
+        options = read_options(SubscriptionOptions, module.params)
+        with closing(Client.backup_server(module)) as client:
+            return set_key(module, client, options.key)
 
     documentation = """
 short_description: Set the subscription key of a Proxmox Backup Server
@@ -31,9 +37,6 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.connection.backup_server
   - baremetal.proxmox.connection
-options:
-  key:
-    description: Subscription key, such as C(pbsc-0123456789).
 attributes:
   check_mode:
     description: Returns what would change, without changing anything.

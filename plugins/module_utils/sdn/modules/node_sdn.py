@@ -16,43 +16,41 @@ from ...core.effects import INTERRUPTS, Declared
 from ...core.errors import CliError, ProxmoxError
 from ...core.reader import require_reader
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...health.sdn import require_working
 from ...machine.commands import SYSTEMCTL
 from ...machine.machine import Machine
 from ...network.sdn import dnsmasq, nat, runtime
+from ..options import NodeSdnOptions
 
 
 class NodeSdn(Operation):
     module = "node_sdn"
-    arguments = {
-        "dhcp": {"type": "bool", "default": False},
-        "verify": {"type": "bool", "default": False},
-        "known": {"type": "dict", "default": {}},
-        "timeout": {"type": "int", "default": 60},
-    }
+    options = NodeSdnOptions
     planned = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        machine, params = Machine(), module.params
+        options = read_options(NodeSdnOptions, module.params)
+        machine = Machine()
         # a play may reach the API with api_host from any machine
         if not machine.has_proxmox:
             return {"changed": False, "changes": []}
         if os.geteuid() != 0:
             module.warn(f"{machine.hostname}: SDN is not checked on this node, which requires root. Set become: true.")
             return {"changed": False, "changes": []}
-        changes = [*self._dhcp(module, machine), *self._nat(module, machine)]
+        changes = [*self._dhcp(module, machine, options), *self._nat(module, machine)]
         result = {"changed": bool(changes), "changes": changes}
-        if params["verify"] and not module.check_mode:
+        if options.verify and not module.check_mode:
             try:
-                require_working(machine, params["known"], params["timeout"], module.warn)
+                require_working(machine, options.known, options.timeout, module.warn)
             except ProxmoxError as error:
                 error.fields.update(result)
                 raise
         return {**result, "diff": {"prepared": "\n".join(map(str, wording.changes_in(result)))}}
 
-    def _dhcp(self, module: AnsibleModule, machine: Machine) -> Iterator[Declared]:
+    def _dhcp(self, module: AnsibleModule, machine: Machine, options: NodeSdnOptions) -> Iterator[Declared]:
         servers = list(runtime.dhcp_servers(machine))
-        if (servers or module.params["dhcp"]) and dnsmasq.is_unused_default(machine):
+        if (servers or options.dhcp) and dnsmasq.is_unused_default(machine):
             if not module.check_mode:
                 machine.cli.run(dnsmasq.DISABLE)
             yield wording.item("disable", "dnsmasq.service")
@@ -93,15 +91,6 @@ extends_documentation_fragment: [baremetal.proxmox.node, baremetal.proxmox.inter
 notes:
   - A default C(dnsmasq.service) that has a configuration is left alone.
   - The module does nothing on a machine without Proxmox VE.
-options:
-  dhcp:
-    description: Prepare for DHCP even if no applied zone has it yet.
-  verify:
-    description: Fail unless the node has all bridges, tunnels, DHCP servers and BGP sessions of SDN. Skipped in check mode.
-  known:
-    description: Problems that O(verify) accepts, as a reason for each health ID.
-  timeout:
-    description: Seconds that O(verify) waits for the BGP sessions.
 """
     examples = """
 - name: Prepare the nodes for a zone with DHCP

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from ....module_utils.accept.options import CleanupOptions, InfoOptions, ToolsOptions
+from ....module_utils.bmc.options import BmcOrder
 from ....module_utils.core.findings import Invalid, listed, one_line
 from ....module_utils.core.formats import NewerFormat
 from ....module_utils.hardware.serials import is_distinctive
@@ -65,11 +66,11 @@ def _doubt_about_bmc(host: Host) -> str:
     return ""
 
 
-def bmc_options(host: Host) -> Data:
+def bmc_options(host: Host, *, reset: bool = False) -> Data:
     """Empty unless the node's own serial number can tell that the BMC is that of this machine."""
     if not power.has_bmc(host) or _doubt_about_bmc(host):
         return {}
-    return power.bmc_options(host, serial=_serial(host))
+    return power.bmc_options(host, arguments(BmcOrder, serial=_serial(host), reset=reset))
 
 
 def _selected(host: Host) -> list[str]:

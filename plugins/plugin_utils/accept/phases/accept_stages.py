@@ -243,7 +243,7 @@ def reset(host: Host) -> Work:
 @PHASE.step("bmc")
 def bmc(host: Host) -> Work:
     if _is_due(host) and bmc_options(host):
-        yield Call({**bmc_options(host), "reset": True}, [Change("reset", host.name)])
+        yield Call(bmc_options(host, reset=True), [Change("reset", host.name)])
 
 
 @PHASE.step("accept_watch", reads=True)

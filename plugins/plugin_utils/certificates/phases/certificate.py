@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+from ....module_utils.certificates.options import CertificateOptions
+from ...inventory.values import arguments
 from ...steps import removals
 from ...steps.context import Data, Host
 from ...steps.model import Call, Phase, Work
@@ -47,33 +49,37 @@ def domains(host: Host) -> Work:
 @PHASE.step("certificate", leaf=True, after=["certificate.domains"])
 def order(host: Host) -> Work:
     if names := [one["domain"] for one in host.values.get("pve_certificate_domains", ())]:
-        wanted = host.values.pick(account="pve_certificate_account", min_days="pve_certificate_min_days")
-        yield Call({"state": "acme", "domains": names, **wanted, **_previous_account(host)})
+        account, previous = host.values["pve_certificate_account"], _previous_account(host)
+        yield Call(
+            host.values.fill(
+                "pve_certificate",
+                CertificateOptions,
+                state="acme",
+                domains=names,
+                account=account,
+                previous_account=previous,
+            )
+        )
 
 
-def _previous_account(host: Host) -> Data:
+def _previous_account(host: Host) -> str | None:
     """Only if the step domains has replaced it."""
     if "before" not in (result := host.result(_OPTIONS)):
-        return {}
-    previous = result["before"].get("acme", {}).get("account", "default")
-    return {"previous_account": previous} if previous != host.values["pve_certificate_account"] else {}
+        return None
+    previous: str = result["before"].get("acme", {}).get("account", "default")
+    return previous if previous != host.values["pve_certificate_account"] else None
 
 
 @PHASE.step("certificate", leaf=True)
 def custom(host: Host) -> Work:
     if "pve_certificate_pem" in host.values:
-        names = {
-            "certificate": "pve_certificate_pem",
-            "key": "pve_certificate_key",
-            "min_days": "pve_certificate_min_days",
-        }
-        yield Call(host.values.pick(**names))
+        yield Call(host.values.fill("pve_certificate", CertificateOptions))
 
 
 @PHASE.step("certificate", leaf=True)
 def removal(host: Host) -> Work:
     if host.values["pve_certificate_absent"]:
-        yield Call({"state": "absent"})
+        yield Call(arguments(CertificateOptions, state="absent"))
 
 
 @PHASE.step("resources", once=True, leaf=True, after=["certificate.domains"])

@@ -13,8 +13,10 @@ from ....module_utils.core.effects import DESTROYS, Change
 from ....module_utils.core.errors import InputError
 from ....module_utils.core.findings import Invalid
 from ....module_utils.guests.options.written import Written
+from ....module_utils.host.guest_options import IdRangeOptions
 from ....module_utils.host.subordinate_ids import list_id_maps
 from ...firewall.phases import firewall
+from ...inventory.values import arguments
 from ...steps import exclusion, members, selection
 from ...steps.context import Data, Host, cached
 from ...steps.limit import VARIABLE as LIMIT
@@ -327,7 +329,7 @@ def grant(host: Host) -> Work:
         if container.get("state") != "absent":
             id_maps += list_id_maps(container.get("lxc") or ())
     if id_maps:
-        yield Call({"id_maps": list(dict.fromkeys(id_maps))})
+        yield Call(arguments(IdRangeOptions, id_maps=list(dict.fromkeys(id_maps))))
 
 
 def _gather(guests: Sequence[Data], **options: str) -> Work:

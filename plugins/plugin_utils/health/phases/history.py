@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from ....module_utils.health.history_options import HistoryOptions
 from ...steps.context import Host
 from ...steps.model import Call, Note, Phase, Problem, Work
 from ..report import history
@@ -22,7 +23,7 @@ def read(host: Host) -> Work:
     runs = host.values["pve_history_runs"]
     if runs < 1:
         yield Problem(f"{host.name}: pve_history_runs: expected at least 1, found {runs}.")
-    yield Call({"object": _wanted(host), "runs": runs})
+    yield Call(host.values.fill("pve_history", HistoryOptions))
 
 
 @PHASE.step(reads=True)

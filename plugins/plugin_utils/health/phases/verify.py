@@ -19,6 +19,7 @@ from ....module_utils.core.errors import ProxmoxError
 from ....module_utils.guest_config.values import get_switch
 from ....module_utils.health import ceph as ceph_health
 from ....module_utils.health.check import Consumer, Policy, Severity
+from ....module_utils.health.history_options import HistoryOptions
 from ....module_utils.health.rows.backups import FutureBackups, first_of
 from ....module_utils.health.rows.machine import Unread
 from ....module_utils.health.sources.machine import bonds_in
@@ -33,6 +34,7 @@ from ...common.runs import this_run
 from ...guests.phases import guest
 from ...host.phases import guest_system
 from ...inventory import handover
+from ...inventory.values import arguments
 from ...network.phases import zone_vrfs
 from ...resources import tracking
 from ...steps import health_policy, members, rejoining
@@ -416,7 +418,7 @@ def accounts(host: Host) -> Work:
 @REPORT.step("history_info", reads=True)
 def history(host: Host) -> Work:
     if _source(host) is host and _answering(host):
-        yield Call({"runs": 10, "changes": 3})
+        yield Call(arguments(HistoryOptions, runs=10, changes=3))
 
 
 def _earlier_runs(host: Host) -> list[dict[str, Any]]:

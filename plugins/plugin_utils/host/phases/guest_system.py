@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 
 from ....module_utils.core.findings import listed
+from ....module_utils.host.guest_options import GuestSystemOptions
 from ...guests.phases import guest
 from ...steps.context import SEEN, Data, Host, node_of
 from ...steps.model import Call, Note, Phase, Problem, Work
@@ -111,11 +112,9 @@ def site(host: Host) -> Work:
 @PHASE.step("guest_system", leaf=True)
 def system(host: Host) -> Work:
     values = host.values
-    options = values.pick(
-        **{name: f"guest_system_{name}" for name in ("packages", "pairs", "template")}, port="ansible_port"
-    )
-    stated = {name: values[f"guest_system_{name}"] for name in ("timezone", "locale")}
-    yield Call(options | {name: value for name, value in stated.items() if value})
+    timezone, locale = values["guest_system_timezone"] or None, values["guest_system_locale"] or None
+    port = values.get("ansible_port", GuestSystemOptions.port)
+    yield Call(values.fill("guest_system", GuestSystemOptions, timezone=timezone, locale=locale, port=port))
 
 
 @PHASE.step(reads=True)

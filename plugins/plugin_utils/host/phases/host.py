@@ -11,7 +11,7 @@ from typing import Any
 from ....module_utils.apt.options import PackageOptions
 from ....module_utils.apt.repository_options import RepositoryOptions
 from ....module_utils.core.effects import Change
-from ....module_utils.host.options import HostOptions, SettingsOptions
+from ....module_utils.host.options import HostOptions, SettingsOptions, SubscriptionOptions
 from ....module_utils.host.settings import find_packages
 from ....module_utils.interfaces import networking
 from ....module_utils.storage import file_systems
@@ -147,7 +147,7 @@ def early_proxy(host: Host) -> Work:
 @PHASE.step("subscription", leaf=True)
 def early_subscription(host: Host) -> Work:
     if _key_first(host):
-        yield Call(host.values.pick(key="pve_host_subscription_key"))
+        yield Call(host.values.fill("pve_host", SubscriptionOptions, key=host.values["pve_host_subscription_key"]))
 
 
 @PHASE.step("packages")
@@ -234,7 +234,7 @@ def proxy(host: Host) -> Work:
 @PHASE.step("subscription", leaf=True)
 def subscription(host: Host) -> Work:
     if "pve_host_subscription_key" in host.values and not _key_first(host):
-        yield Call(host.values.pick(key="pve_host_subscription_key"))
+        yield Call(host.values.fill("pve_host", SubscriptionOptions, key=host.values["pve_host_subscription_key"]))
 
 
 @PHASE.step("apt_repositories", part_of="host.install", checkable=False)

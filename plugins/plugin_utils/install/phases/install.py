@@ -8,10 +8,14 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
+from typing import Any
 
+from ....module_utils.bmc.options import BmcOptions, BmcOrder, BmcSettings
 from ....module_utils.core import installed
 from ....module_utils.core.effects import Change
 from ....module_utils.core.errors import InputError
+from ....module_utils.definitions.option import options_of
+from ...inventory.values import arguments
 from ...steps.context import Data, Host
 from ...steps.model import Call, Note, Phase, Problem, Work
 from .. import answer, images, methods
@@ -49,12 +53,12 @@ def _image(host: Host) -> str:
     return str(host.values.get(_product(host).media) or (file.read_text().strip() if file.exists() else ""))
 
 
-def bmc_options(host: Host, **options: object) -> Data:
-    names = {
-        name: f"pve_install_bmc_{name}"
-        for name in ("address", "protocol", "username", "password", "validate_certs", "ca_path", "boot_mode")
-    }
-    return {**host.values.pick(serial="pve_install_serial", **names), **options}
+def bmc_options(host: Host, order: Data | None = None) -> Data:
+    """C(order): options of C(BmcOrder)."""
+    names = {name: variable for name, one in options_of(BmcSettings).items() for variable in one.origins}
+    given = host.values.pick(serial="pve_install_serial", **names) | dict(order or {})
+    options: Data = host.values.fill("pve_install", BmcOptions, **given)
+    return options
 
 
 def _answer(host: Host, **options: object) -> Call:
@@ -88,11 +92,10 @@ def _by_hand(host: Host) -> bool:
     return method is methods.STICK or (method.over_network and not has_bmc(host))
 
 
-def _boot_options(host: Host) -> Data:
+def _boot_options(host: Host) -> Any:
     method = _method(host)
-    if method is methods.MEDIA:
-        return {"media": _image(host) or _ANY_IMAGE, "boot": method.device}
-    return {"boot": method.device} if method.device else {}
+    media = (_image(host) or _ANY_IMAGE) if method is methods.MEDIA else None
+    return arguments(BmcOrder, media=media, boot=method.device)
 
 
 def _how_to_repeat(host: Host) -> str:
@@ -152,7 +155,7 @@ def spared(host: Host) -> Work:
 def machine(host: Host) -> Work:
     """In check mode. Reports a wrong address, password or serial number, or a missing drive, before anything is changed."""
     if has_bmc(host):
-        yield Call(bmc_options(host, **_boot_options(host), **host.values.pick(mac="pve_install_mac")))
+        yield Call(bmc_options(host, _boot_options(host) | arguments(BmcOrder, mac=host.values.get("pve_install_mac"))))
 
 
 @PHASE.step(reads=True)
@@ -254,11 +257,13 @@ def boot(host: Host) -> Work:
     """Only an insertion shows that the BMC has the license and reaches the image, so it comes before the power is cut."""
     if _by_hand(host):
         return
-    guarded = bmc_options(host, require_identity=True, **host.values.pick(mac="pve_install_mac"))
+    guard = arguments(BmcOrder, require_identity=True, mac=host.values.get("pve_install_mac"))
     if _method(host) is methods.MEDIA:
-        yield Call({**guarded, "media": _image(host)}, [Change("insert", "the installer's image")])
-    yield Call({**guarded, "power": "off"}, [Change("turn off", host.name)])
-    yield Call(bmc_options(host, **_boot_options(host), power="on"), [Change("boot", "the installer")])
+        inserting = guard | arguments(BmcOrder, media=_image(host))
+        yield Call(bmc_options(host, inserting), [Change("insert", "the installer's image")])
+    yield Call(bmc_options(host, guard | arguments(BmcOrder, power="off")), [Change("turn off", host.name)])
+    booting = _boot_options(host) | arguments(BmcOrder, power="on")
+    yield Call(bmc_options(host, booting), [Change("boot", "the installer")])
 
 
 @PHASE.step("install_wait", reads=True)
@@ -316,12 +321,12 @@ def start(host: Host) -> Work:
         if _method(host) is methods.STICK:
             yield Note(f"{host.name}: installed. If it is still off, remove the stick and turn it on.")
         return
-    options = dict(bmc_options(host, power="on", timeout=host.values["pve_install_boot_timeout"]))
+    order = arguments(BmcOrder, power="on", timeout=host.values["pve_install_boot_timeout"])
     if _method(host) is methods.MEDIA:
-        options["eject"] = True
+        order |= arguments(BmcOrder, eject=True)
         if host.answer("install.media")["machine"]["media"] is not None:
-            options["wait_for"] = "off"
-    yield Call(options, [Change("start", "the installed system")])
+            order |= arguments(BmcOrder, wait_for="off")
+    yield Call(bmc_options(host, order), [Change("start", "the installed system")])
 
 
 @PHASE.step("host_connection", reads=True)

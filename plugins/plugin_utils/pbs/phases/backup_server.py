@@ -11,6 +11,7 @@ from collections.abc import Sequence
 
 from ....module_utils.apt.options import PackageOptions
 from ....module_utils.core.effects import Change
+from ....module_utils.host.options import SubscriptionOptions
 from ....module_utils.interfaces import networking
 from ....module_utils.pbs.options import DatastoreDiskOptions
 from ....module_utils.storage.datasets.options import DatasetOptions
@@ -159,7 +160,7 @@ def early_proxy(host: Host) -> Work:
 @PHASE.step("pbs_subscription", leaf=True)
 def early_subscription(host: Host) -> Work:
     if key_first(host):
-        yield Call(host.values.pick(key="pbs_server_subscription_key"))
+        yield Call(host.values.fill("pbs_server", SubscriptionOptions, key=host.values["pbs_server_subscription_key"]))
 
 
 @PHASE.step("packages")
@@ -377,7 +378,7 @@ def configuration(host: Host) -> Work:
 @PHASE.step("pbs_subscription", leaf=True)
 def subscription(host: Host) -> Work:
     if "pbs_server_subscription_key" in host.values and not key_first(host):
-        yield Call(host.values.pick(key="pbs_server_subscription_key"))
+        yield Call(host.values.fill("pbs_server", SubscriptionOptions, key=host.values["pbs_server_subscription_key"]))
 
 
 @PHASE.step("apt_repositories", part_of="backup_server.install", checkable=False)

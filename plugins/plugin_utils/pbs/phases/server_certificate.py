@@ -9,10 +9,11 @@ from __future__ import annotations
 from typing import Any
 
 from ....module_utils.backups.options import FingerprintOptions
+from ....module_utils.certificates.options import CertificateOptions
 from ....module_utils.pbs.resources.node import DOMAINS
 from ...certificates import acme
 from ...inventory.values import arguments
-from ...steps.context import Data, Host
+from ...steps.context import Host
 from ...steps.model import Call, Phase, Work
 
 PHASE = Phase("server_certificate", hosts="servers", tags=["backup_server"], title="backup_server")
@@ -27,24 +28,27 @@ def add_domains(host: Host, options: dict[str, Any]) -> None:
         options |= {"config": options["config"] | own} if "config" in options else {"config": own, "state": "merged"}
 
 
-def _previous_account(host: Host) -> Data:
+def _previous_account(host: Host) -> str | None:
     """Only if this run has replaced it."""
     before = host.result("pbs_server_result").get("modules", {}).get("pbs_node_options", {}).get("before")
     previous = (before.get("acme") or {}).get("account", "default") if before is not None else None
-    return {"previous_account": previous} if previous not in (None, host.values[f"{_PREFIX}_account"]) else {}
+    return previous if previous != host.values[f"{_PREFIX}_account"] else None
 
 
 @PHASE.step("pbs_certificate", after=["backup_server.configuration"])
 def certificate(host: Host) -> Work:
     values = host.values
-    days = values.pick(min_days=f"{_PREFIX}_min_days")
     if names := [one["domain"] for one in values.get(f"{_PREFIX}_domains", ())]:
-        account = values[f"{_PREFIX}_account"]
-        yield Call({"state": "acme", "domains": names, "account": account, **days, **_previous_account(host)})
+        account, previous = values[f"{_PREFIX}_account"], _previous_account(host)
+        yield Call(
+            values.fill(
+                _PREFIX, CertificateOptions, state="acme", domains=names, account=account, previous_account=previous
+            )
+        )
     elif f"{_PREFIX}_pem" in values:
-        yield Call({**values.pick(certificate=f"{_PREFIX}_pem", key=f"{_PREFIX}_key"), **days})
+        yield Call(values.fill(_PREFIX, CertificateOptions))
     elif values[f"{_PREFIX}_absent"]:
-        yield Call({"state": "absent"})
+        yield Call(arguments(CertificateOptions, state="absent"))
 
 
 @PHASE.step("storage_pbs_fingerprint", part_of="server_certificate.certificate", checkable=False)

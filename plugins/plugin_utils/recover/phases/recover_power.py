@@ -8,7 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....module_utils.bmc.options import BmcOrder
 from ....module_utils.core.effects import Change
+from ...inventory.values import arguments
 from ...shutdown.phases import power
 from ...steps.context import Data, Host
 from ...steps.model import Call, Note, Problem, Work
@@ -60,7 +62,7 @@ def bmc(host: Host) -> Work:
 @PHASE.step("bmc")
 def cut_power(host: Host) -> Work:
     if acts(host) and host.name in list_powered(host) and not host.answer("recover.bmc").get("silent"):
-        yield Call(power.bmc_options(host, power="off"), [Change("turn off", host.name)])
+        yield Call(power.bmc_options(host, arguments(BmcOrder, power="off")), [Change("turn off", host.name)])
 
 
 @PHASE.step(reads=True)

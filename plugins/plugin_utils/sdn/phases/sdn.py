@@ -7,6 +7,8 @@
 from __future__ import annotations
 
 from ....module_utils.sdn.objects import TABLES
+from ....module_utils.sdn.options import NodeSdnOptions
+from ...inventory.values import arguments
 from ...steps import health_policy
 from ...steps.context import Host
 from ...steps.model import Call, Phase, Work
@@ -23,7 +25,8 @@ def _is_managed(host: Host) -> bool:
 @PHASE.step("node_sdn", leaf=True, after=_APPLIES)
 def prepare(host: Host) -> Work:
     if _is_managed(host):
-        yield Call({"dhcp": any(zone.get("dhcp") for zone in host.values.get("pve_sdn_zones", ()))})
+        has_dhcp = any(zone.get("dhcp") for zone in host.values.get("pve_sdn_zones", ()))
+        yield Call(arguments(NodeSdnOptions, dhcp=has_dhcp))
 
 
 @PHASE.step("node_sdn", part_of="sdn.prepare", checkable=False)
@@ -33,4 +36,4 @@ def finish(host: Host) -> Work:
         return
     if _is_managed(host) and not host.run.settled("sdn.prepare", "sdn.prepare"):
         is_restoring = bool(host.run.variables.get("__pve_before_guests"))
-        yield Call({"verify": not is_restoring, "known": health_policy.known(host)}, ())
+        yield Call(arguments(NodeSdnOptions, verify=not is_restoring, known=health_policy.known(host)), ())

@@ -12,12 +12,13 @@ from pathlib import Path
 from typing import Literal
 
 from ....module_utils.apt.options import PackageOptions
+from ....module_utils.bmc.options import BmcOrder
 from ....module_utils.core.effects import Change
 from ....module_utils.core.findings import listed
 from ....module_utils.shutdown.options import ClusterPowerOptions, NodePowerOptions, NodeState
 from ...apt import debian
 from ...install.phases import install
-from ...inventory.values import arguments
+from ...inventory.values import Filled, arguments
 from ...steps import members
 from ...steps.context import Data, Host
 from ...steps.model import Call, Note, Phase, Problem, Work
@@ -80,9 +81,13 @@ def has_bmc(host: Host) -> bool:
     return "pve_power_bmc" in host.values or bool(install.has_bmc(host))
 
 
-def bmc_options(host: Host, **options: object) -> Data:
+def bmc_options(host: Host, order: Data | None = None) -> Data:
     own = {key: value for key, value in host.values.get("pve_power_bmc", {}).items() if value is not None}
-    return {**own, **options} if own else install.bmc_options(host, **options)
+    if not own:
+        return install.bmc_options(host, order)
+    options = Filled(own | dict(order or {}))
+    options.variables = {name: f"pve_power_bmc.{name}" for name in ("protocol", "serial")}
+    return options
 
 
 def _wait(host: Host, state: str, hint: str) -> Call:
@@ -243,7 +248,8 @@ def gone(host: Host) -> Work:
 @SHUTDOWN.step("bmc", reads=True)
 def dark(host: Host) -> Work:
     if has_bmc(host):
-        yield Call(bmc_options(host, wait_for="off", timeout=host.values["pve_power_timeout"]))
+        order = arguments(BmcOrder, wait_for="off", timeout=host.values["pve_power_timeout"])
+        yield Call(bmc_options(host, order))
     elif not host.run.check_mode:
         yield Note(f"{host.name} no longer answers. Check that it is off before you cut the power.")
 
@@ -264,7 +270,7 @@ def power(host: Host) -> Work:
     if _up(host) or not _goes_off(host):
         return
     if has_bmc(host):
-        yield Call(bmc_options(host, power="on"), [Change("turn on", host.name)])
+        yield Call(bmc_options(host, arguments(BmcOrder, power="on")), [Change("turn on", host.name)])
     else:
         yield Note(f"{host.name} has no BMC in the inventory. Press its power button.")
 

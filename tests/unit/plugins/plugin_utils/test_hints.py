@@ -73,8 +73,7 @@ def test_no_hint_is_left_with_a_switch_of_a_module(texts):
     }
 
 
-def test_the_tables_match_the_modules_and_the_roles(texts):
-    assert [phrase for phrase in hints.PHRASES if phrase not in texts] == []
+def test_each_variable_of_a_consent_exists():
     assert set(consents.VARIABLES.values()) - SPECS.options.keys() == set()
 
 

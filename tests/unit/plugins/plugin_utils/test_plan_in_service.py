@@ -5,7 +5,7 @@
 """What the plan says about changes to a cluster that is in service."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.certificates import converge
+from ansible_collections.baremetal.proxmox.plugins.module_utils.certificates import replacing
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.words.details import describe_change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions import changes
@@ -195,7 +195,7 @@ def test_copies_name_their_source(definition, key, label, to_set, words):
 def test_certificate_has_its_names_its_end_and_the_reason():
     old = {"fingerprint": "AA", "issuer": "/CN=R3", "notafter": 1800000000, "san": ["pve1.example.org"]}
     new = old | {"fingerprint": "BB", "notafter": 1830000000}
-    result = converge._result(converge.CertificateChange("upload", "the node has another certificate", new), old, new)
+    result = replacing._result(replacing.CertificateChange("upload", "the node has another certificate", new), old, new)
     assert shown(in_plan(*result.changes)).endswith(
         "upload the certificate for pve1.example.org from /CN=R3 valid until 2027-12-28, because the node has another"
         " certificate"

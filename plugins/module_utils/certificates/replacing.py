@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module C(certificate)."""
+"""Gives a node or a backup server the certificate that the options ask for."""
 
 from __future__ import annotations
 
@@ -21,44 +21,33 @@ from ..core.errors import TaskError
 from ..core.reader import require_reader
 from ..machine.pem import KeyPair, blocks, gaps, read_pair
 from .node_certificate import DAY, CertificateChange, Endpoint, NodeCertificate, predicted_fields
-
-ARGUMENTS: dict[str, Any] = {
-    "state": {"type": "str", "choices": ["own", "acme", "absent"], "default": "own"},
-    "certificate": {"type": "str"},
-    "key": {"type": "str", "no_log": True},
-    "domains": {"type": "list", "elements": "str"},
-    "account": {"type": "str"},
-    "previous_account": {"type": "str"},
-    "min_days": {"type": "int", "default": 30},
-    "force": {"type": "bool", "default": False},
-    "revoke": {"type": "bool", "default": False},
-    "timeout": {"type": "int", "default": 900},
-}
+from .options import CertificateOptions, NodeCertificateOptions
 
 
-def converge(
+def replace_certificate(
     module: AnsibleModule,
+    options: CertificateOptions,
     connect: Callable[[AnsibleModule], Client],
     endpoint: Endpoint,
     kind: type[NodeCertificate] = NodeCertificate,
 ) -> dict[str, Any]:
-    params, now = module.params, time.time()
+    now = time.time()
     pair = None
-    if params["state"] == "own":
+    if options.state == "own":
         # a key in the wrong option must not appear in the error
-        module.no_log_values.update(blocks(params["certificate"], "PRIVATE KEY"))
-        pair = read_pair(params["certificate"], params["key"], now)
+        module.no_log_values.update(blocks(options.certificate or "", "PRIVATE KEY"))
+        pair = read_pair(options.certificate or "", options.key or "", now)
         for warning in gaps(pair.chain):
             module.warn(warning)
-        if (days := int((pair.chain[0].notafter - now) / DAY)) < params["min_days"]:
+        if (days := int((pair.chain[0].notafter - now) / DAY)) < options.min_days:
             module.warn(f"certificate: expires in {days} days.")
     client = connect(module)
     try:
         if not client.installed:
-            return _before_installation(module, pair, client.product)
-        node = kind(client, endpoint, timeout=float(params["timeout"]), warn=module.warn)
+            return _before_installation(module, options, pair, client.product)
+        node = kind(client, endpoint, timeout=float(options.timeout), warn=module.warn)
         before = node.current()
-        plan = _plan(module, node, pair, before, now)
+        plan = _plan(module, options, node, pair, before, now)
         if plan is None:
             return _result(None, before, before)
         if module.check_mode:
@@ -68,7 +57,7 @@ def converge(
         try:
             return _result(plan, before, node.apply(plan, pair))
         except TaskError as error:
-            if before and (previous := params["previous_account"]):
+            if before and (previous := options.previous_account):
                 node.return_to(previous)
                 error.hint = f"The node uses the account {previous} again, so that the next run repeats the order."
             raise
@@ -77,22 +66,29 @@ def converge(
 
 
 def _plan(
-    module: AnsibleModule, node: NodeCertificate, pair: KeyPair | None, before: Any, now: float
+    module: AnsibleModule,
+    options: CertificateOptions,
+    node: NodeCertificate,
+    pair: KeyPair | None,
+    before: Any,
+    now: float,
 ) -> CertificateChange | None:
-    params = module.params
     if pair:
         return node.plan_upload(pair, before)
-    if params["state"] == "acme":
-        return node.plan_acme(params, before, now, module.check_mode)
-    return CertificateChange("revoke" if params.get("revoke") else "remove", "state is absent", {}) if before else None
+    if options.state == "acme":
+        return node.plan_acme(options, before, now, module.check_mode)
+    revokes = isinstance(options, NodeCertificateOptions) and options.revoke
+    return CertificateChange("revoke" if revokes else "remove", "state is absent", {}) if before else None
 
 
-def _before_installation(module: AnsibleModule, pair: KeyPair | None, product: Product) -> dict[str, Any]:
+def _before_installation(
+    module: AnsibleModule, options: CertificateOptions, pair: KeyPair | None, product: Product
+) -> dict[str, Any]:
     if not module.check_mode:
         raise product.not_installed()
-    if module.params["state"] == "absent":
+    if options.state == "absent":
         return _result(None, {}, {})
-    after = predicted_fields(pair) if pair else {"san": sorted(module.params["domains"] or ())}
+    after = predicted_fields(pair) if pair else {"san": sorted(options.domains or ())}
     return _result(
         CertificateChange("upload" if pair else "order", "the node has no custom certificate", after), {}, after
     )
