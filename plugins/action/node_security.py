@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure
 
-from ..module_utils.security.options import ARGUMENTS
+from ..module_utils.security.options import SecurityOptions
 from ..plugin_utils.common.untrusted_results import WithoutFacts
 from ..plugin_utils.history.actions import Recorded
 
@@ -28,7 +28,7 @@ class ActionModule(WithoutFacts, Recorded):
         result = {**super().run(tmp, task_vars), **self._execute_module(module_name=MODULE, task_vars=variables)}
         if result.get("failed") or result.get("state") != "unconfirmed":
             return result
-        timeout = int(self._task.args.get("confirm_timeout") or ARGUMENTS["confirm_timeout"]["default"])
+        timeout = int(self._task.args.get("confirm_timeout") or SecurityOptions().confirm_timeout)
         state, refusal = self._confirm(variables, time.monotonic() + timeout + GRACE)
         if state == "confirmed":
             return {**result, "state": state}

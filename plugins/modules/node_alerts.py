@@ -16,9 +16,11 @@ description:
   - What an option that is not set stands for stays as it is. Notification targets and matchers have modules of their own.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   relay:
-    description: The server through which Postfix sends all mail. Postfix replaces any other mail server on the machine.
+    description: The SMTP server through which Postfix sends all mail. Postfix replaces any other mail server on the machine.
     type: dict
     suboptions:
       server:
@@ -93,11 +95,12 @@ options:
         type: bool
         version_added: 0.4.0
       interval:
-        description: Seconds between two checks. A problem is reported when it has lasted for two of them.
+        description: Seconds between two checks of the health monitor. A problem is reported when it has lasted for two
+          of them.
         type: int
         default: 60
       full_percent:
-        description: Usage from which a storage counts as full.
+        description: Usage in percent from which a storage counts as full.
         type: int
         default: 85
       backup_max_age:
@@ -134,8 +137,6 @@ options:
           - If omitted, the present list is kept.
         type: list
         elements: str
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 """

@@ -23,12 +23,14 @@ notes:
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 extends_documentation_fragment:
   - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   ssh_keys:
     description:
       - Public keys that may log in as root, as lines of C(authorized_keys).
-      - A key that this module has added and that is no longer listed is removed. If another of root's key files has it,
-        it is revoked for root, unless it is a node's.
+      - A key that an earlier run has added and that is no longer listed is removed. If another of root's key files has
+        it, it is revoked for root, unless it is a node's.
     type: list
     elements: str
   exclusive:
@@ -46,8 +48,8 @@ options:
       - V(false) takes that back. The package fail2ban stays, and is turned off if it came with the profile.
     type: bool
   trusted:
-    description:
-      - Addresses and networks that fail2ban never bans. It also spares those that have logged in with a key within a week.
+    description: Addresses and networks that fail2ban never bans. It also spares those that have logged in with a key within
+      a week. The role adds the nodes and backup servers.
     type: list
     elements: str
     default: []
@@ -57,7 +59,7 @@ options:
     choices: ['1.2', '1.3']
     default: '1.2'
   tls_ciphers:
-    description: Its ciphers for TLS 1.2, with O(hardening).
+    description: Ciphers that pveproxy accepts for TLS 1.2, with O(hardening).
     type: str
     default: ECDHE+AESGCM:ECDHE+CHACHA20
   confirm_timeout:
@@ -68,8 +70,6 @@ options:
     description: Only confirm the last change. The task sets this itself for its second login.
     type: bool
     default: false
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

@@ -28,6 +28,8 @@ attributes:
   diff_mode:
     description: Has no differences to return.
     support: none
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
 options:
   targets:
     description: Names of the targets. Defaults to all that a matcher uses.
@@ -42,8 +44,6 @@ options:
     type: str
     choices: [fail, warn]
     default: fail
-author:
-  - The baremetal.proxmox authors (@baremetal-proxmox)
 """
 
 EXAMPLES = r"""

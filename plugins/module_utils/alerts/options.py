@@ -2,19 +2,19 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The options of the module C(node_alerts), and the rules that need no machine."""
+"""The options for mail, logs, the health monitor and test messages."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
-from typing import Any
+from dataclasses import dataclass
+from typing import Literal
 
-from ..core import units
-from ..core.findings import Finding, Invalid, expected
+from ..core import units, variables
+from ..core.findings import Invalid, expected
+from ..definitions.option import option
 from ..health.capacity import FULL_PERCENT
 from ..health.check import BACKUP_AGE
-from ..health.known import mistakes
 
 WATCH_CONFIG = "/etc/baremetal-proxmox-watch.json"
 PORTS = {"starttls": 587, "tls": 465, "none": 25}
@@ -22,51 +22,6 @@ ADDRESS = re.compile(r"[A-Za-z0-9_][\w.+=-]*@[A-Za-z0-9][A-Za-z0-9.-]*", re.ASCI
 URL = re.compile(r"https?://[A-Za-z0-9.:\[\]_-]+(?:[/?][!-~]*)?")
 NO_URL = "expected an HTTP or HTTPS URL without a login"
 _SERVER = re.compile(r"[A-Za-z0-9][A-Za-z0-9.-]*|[0-9A-Fa-f]*(?::[0-9A-Fa-f.]*){2,}")
-_TEXTS = {"type": "list", "elements": "str", "default": []}
-
-RELAY: dict[str, Any] = {
-    "server": {"type": "str", "required": True},
-    "port": {"type": "int"},
-    "security": {"type": "str", "choices": list(PORTS), "default": "starttls"},
-    "verify": {"type": "bool", "default": True},
-    "username": {"type": "str"},
-    "password": {"type": "str", "no_log": True},
-    "sender": {"type": "str", "required": True},
-}
-SYSLOG: dict[str, Any] = {
-    "server": {"type": "str", "required": True},
-    "port": {"type": "int"},
-    "protocol": {"type": "str", "choices": ["tcp", "udp", "tls"], "default": "tcp"},
-    "framing": {"type": "str", "choices": ["octet-counted", "newline"]},
-    "severity": {"type": "str", "choices": ["debug", "info", "notice", "warning", "err"], "default": "info"},
-}
-WATCH: dict[str, Any] = {
-    "enabled": {"type": "bool", "default": True},
-    "backup_server": {"type": "bool"},
-    "interval": {"type": "int", "default": 60},
-    "full_percent": {"type": "int", "default": FULL_PERCENT},
-    "backup_max_age": {"type": "str", "default": BACKUP_AGE},
-    "heartbeat": {"type": "str", "no_log": True},
-    "known": {"type": "dict", "default": {}},
-    "services": {"type": "list", "elements": "str"},
-    "ceph_accept": _TEXTS,
-    "ceph_flags": _TEXTS,
-    "reporting_storages": {"type": "list", "elements": "str"},
-}
-ARGUMENTS: dict[str, Any] = {
-    "relay": {"type": "dict", "options": RELAY},
-    "root_mail": {"type": "bool", "default": False},
-    "syslog": {"type": "list", "elements": "dict", "options": SYSLOG},
-    "watch": {"type": "dict", "options": WATCH},
-}
-
-
-def check(given: Mapping[str, Any]) -> Iterator[Finding]:
-    if given.get("relay"):
-        yield from (one.inside("relay") for one in _relay(given["relay"]))
-    for index, entry in enumerate(given.get("syslog") or ()):
-        yield from (one.inside(f"syslog[{index}]") for one in _syslog(entry or {}))
-    yield from (one.inside("watch") for one in _watch(given.get("watch") or {}))
 
 
 def url_problem(url: str) -> str | None:
@@ -81,42 +36,125 @@ def url_problem(url: str) -> str | None:
     return None
 
 
-def _server(given: Mapping[str, Any]) -> Iterator[Finding]:
-    if "server" in given and not _SERVER.fullmatch(given["server"]):
-        yield expected("a host name or an address, without a port", given["server"]).finding.inside("server")
-    if given.get("port") is not None and not 0 < given["port"] < 65536:
-        yield expected("1 to 65535", given["port"]).finding.inside("port")
+def _read_server(text: str) -> str:
+    if not _SERVER.fullmatch(text):
+        raise expected("a host name or an address, without a port", text)
+    return text
 
 
-def _syslog(given: Mapping[str, Any]) -> Iterator[Finding]:
-    yield from _server(given)
-    if given.get("framing") and given.get("protocol") == "udp":
-        yield Finding("framing", "only valid for the protocols tcp and tls")
+def _read_sender(text: str) -> str:
+    if not ADDRESS.fullmatch(text):
+        raise expected("a mail address", text)
+    return text
 
 
-def _relay(given: Mapping[str, Any]) -> Iterator[Finding]:
-    yield from _server(given)
-    if not ADDRESS.fullmatch(given["sender"]):
-        yield expected("a mail address", given["sender"]).finding.inside("sender")
-    username, password = given.get("username"), given.get("password")
-    if username is not None and not re.fullmatch(r"[^\s:]+", username):
-        yield Finding("username", "expected a name without spaces and colons")
-    if password is not None and not (password and password.isprintable() and password == password.strip()):
-        yield Finding("password", "expected one line, without spaces at its ends")
-    if password and not username:
-        yield Finding("username", "required with a password")
-    if username and given.get("security") == "none":
-        yield Finding("security", "none would send the password in the clear", "Use starttls or tls")
+def _read_username(text: str) -> str:
+    if not re.fullmatch(r"[^\s:]+", text):
+        raise Invalid("expected a name without spaces and colons")
+    return text
 
 
-def _watch(given: Mapping[str, Any]) -> Iterator[Finding]:
-    for name, least, most in (("interval", 5, 3600), ("full_percent", 10, 99)):
-        if given.get(name) is not None and not least <= given[name] <= most:
-            yield expected(f"{least} to {most}", given[name]).finding.inside(name)
-    if given.get("heartbeat") and (problem := url_problem(given["heartbeat"])):
-        yield Finding("heartbeat", problem)
-    yield from (one.inside("known") for one in mistakes(given.get("known") or {}))
-    try:
-        units.read_age(given.get("backup_max_age", "1d"))
-    except Invalid as error:
-        yield error.finding.inside("backup_max_age")
+def _read_age(text: str) -> str:
+    units.read_age(text)
+    return text
+
+
+@dataclass(frozen=True, kw_only=True)
+class RelayOptions:
+    server: str = option(read=_read_server)
+    """Host name or address."""
+    port: int | None = option(None, least=1, most=65535)
+    """Defaults to 587 for V(starttls), 465 for V(tls) and 25 for V(none)."""
+    security: Literal["starttls", "tls", "none"] = "starttls"
+    """Encryption of the connection."""
+    verify: bool = True
+    """Verify the certificate of the server against the machine's authorities and O(relay.server)."""
+    username: str | None = option(None, read=_read_username)
+    """User name for the relay."""
+    password: str | None = option(None, no_log=True)
+    """SMTP password. Can be omitted if it is already set and the server, port and user name are unchanged."""
+    sender: str = option(read=_read_sender)
+    """Address that replaces the sender of all mail."""
+
+    def __post_init__(self) -> None:
+        password = self.password
+        if password is not None and not (password and password.isprintable() and password == password.strip()):
+            raise Invalid("expected one line, without spaces at its ends", path="password")
+        if password and not self.username:
+            raise Invalid("required with a password", path="username")
+        if self.username and self.security == "none":
+            raise Invalid("none would send the password in the clear", "Use starttls or tls", "security")
+
+
+@dataclass(frozen=True, kw_only=True)
+class SyslogOptions:
+    server: str = option(read=_read_server)
+    """Host name or address. With V(tls), this must match the name in the server's certificate."""
+    port: int | None = option(None, least=1, most=65535)
+    """Defaults to 514, and to 6514 for V(tls)."""
+    protocol: Literal["tcp", "udp", "tls"] = "tcp"
+    """Transport."""
+    framing: Literal["octet-counted", "newline"] | None = option(None, added="0.4.0")
+    """How messages are separated. A new server gets V(octet-counted) for V(tls), and V(newline) for V(tcp)."""
+    severity: Literal["debug", "info", "notice", "warning", "err"] = "info"
+    """The lowest severity to forward."""
+
+    def __post_init__(self) -> None:
+        if self.framing and self.protocol == "udp":
+            raise Invalid("only valid for the protocols tcp and tls", path="framing")
+
+
+@dataclass(frozen=True, kw_only=True)
+class WatchOptions:
+    enabled: bool = True
+    """V(false) removes the health monitor."""
+    backup_server: bool | None = option(None, added="0.4.0")
+    """Monitor the Proxmox Backup Server on this machine, which may also be a node.
+
+    If omitted, the present value is kept as long as the server is installed."""
+    interval: int = option(60, least=5, most=3600, variable="pve_alerts_watch_interval")
+    """Seconds between two checks of the health monitor. A problem is reported when it has lasted for two of them."""
+    full_percent: int = option(FULL_PERCENT, least=10, most=99, variable="pve_alerts_full_percent")
+    """Usage in percent from which a storage counts as full."""
+    backup_max_age: str = option(BACKUP_AGE, read=_read_age, variable="pve_alerts_backup_max_age")
+    """Age from which the latest backup of a guest in a backup job is too old."""
+    heartbeat: str | None = option(None, no_log=True, origin="pve_alerts_heartbeat")
+    """URL that one node requests after each check. An empty text removes it. If omitted, the present one is kept."""
+    known: dict[str, str] = option({}, added="0.4.0")
+    """Accepted problems, which are not sent. Maps each ID to a reason."""
+    services: list[str] | None = option(None, added="0.4.0")
+    """Services that have to run on a node. If omitted, those of Proxmox VE."""
+    ceph_accept: list[str] = option([])
+    """Health checks of Ceph to ignore."""
+    ceph_flags: list[str] = option([])
+    """Flags of Ceph that are set on purpose."""
+    reporting_storages: list[str] | None = None
+    """Storages whose backup server sends its own message when a verification job finds a damaged backup.
+
+    If omitted, the present list is kept."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class AlertsOptions:
+    relay: RelayOptions | None = option(None, variable="pve_alerts_relay")
+    """The SMTP server through which Postfix sends all mail. Postfix replaces any other mail server on the machine."""
+    root_mail: bool = False
+    """Pass root's mail on to Proxmox's notifications, and install the command C(mail) that smartd and ZED use."""
+    syslog: list[SyslogOptions] | None = option(None, variable="pve_alerts_syslog")
+    """Servers that rsyslog forwards the logs to. An empty list ends that."""
+    watch: WatchOptions | None = None
+    """The health monitor, which reports problems of a cluster or a backup server through Proxmox's notifications."""
+
+    def __post_init__(self) -> None:
+        if self.watch and self.watch.heartbeat and (problem := url_problem(self.watch.heartbeat)):
+            raise Invalid(problem, path=variables.name("heartbeat", "watch.heartbeat"))
+
+
+@dataclass(frozen=True, kw_only=True)
+class NotificationTestOptions:
+    targets: list[str] | None = None
+    """Names of the targets. Defaults to all that a matcher uses."""
+    force: bool = False
+    """Also test targets that have passed, and record nothing."""
+    on_failure: Literal["fail", "warn"] = "fail"
+    """Whether a message that cannot be sent fails the task."""

@@ -30,10 +30,12 @@ from ..core.findings import missing
 from ..core.formats import Format
 from ..core.secrecy.url_secrets import mask_paths
 from ..core.wait import Deadline
+from ..definitions.option import read_options
 from ..machine.commands import Command, value
 from ..machine.files import write
 from ..machine.machine import Machine
 from . import mail
+from .options import NotificationTestOptions
 
 _JOURNAL = Command(("journalctl", "--quiet", "--output=cat", "--facility=mail"), options={"since": value("--since")})
 _DELIVERY = re.compile(r"to=<([^>]*)>,(?: orig_to=<([^>]*)>,)? relay=.* status=(\w+) \((.*)\)")
@@ -148,13 +150,14 @@ def sentences(node: str, failures: Mapping[str, str]) -> list[str]:
     return [f"{node}: the test message to {name} has failed: {reason}" for name, reason in failures.items()]
 
 
-def converge(module: AnsibleModule, connect: Callable[[AnsibleModule], Client]) -> dict[str, Any]:
-    params, machine = module.params, Machine()
+def send_tests(module: AnsibleModule, connect: Callable[[AnsibleModule], Client]) -> dict[str, Any]:
+    options = read_options(NotificationTestOptions, module.params)
+    machine, api_host = Machine(), module.params["api_host"]
     with closing(connect(module)) as client:
-        proof = Proof(client, machine, remote=bool(params["api_host"]))
-        result = proof.run(params["targets"], force=params["force"], check=module.check_mode)
-    failures = sentences(params["api_host"] or machine.hostname, result["failures"])
-    if failures and params["on_failure"] == "fail":
+        proof = Proof(client, machine, remote=bool(api_host))
+        result = proof.run(options.targets, force=options.force, check=module.check_mode)
+    failures = sentences(api_host or machine.hostname, result["failures"])
+    if failures and options.on_failure == "fail":
         hint = "The target is configured, and the next run tests it again."
         raise ProxmoxError("; ".join(failures), hint=hint, failures=result["failures"])
     for sentence in failures:

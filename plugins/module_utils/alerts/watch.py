@@ -15,7 +15,7 @@ import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, ExitStack, nullcontext
-from dataclasses import replace
+from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, cast
 
 from ..cluster.membership import cluster_info, corosync_status, parse_json, read_membership
@@ -31,7 +31,7 @@ from ..machine.files import write
 from ..machine.machine import MARKS, Machine
 from . import sending
 from .incidents import FORMAT, Ledger
-from .options import WATCH
+from .options import WatchOptions
 from .readings import Area, Reader
 from .schedule import is_blind, is_due
 from .watch_settings import read_settings
@@ -53,7 +53,7 @@ class Round:
         self.machine = machine
         self.name = machine.hostname
         # the settings may still be those of an earlier release
-        self.config = config = {name: option.get("default") for name, option in WATCH.items()} | dict(config)
+        self.config = config = asdict(WatchOptions()) | dict(config)
         self.now = clock()
         self.policy = Policy(config.get("known") or {}, config["full_percent"], config["backup_max_age"])
         self.cluster: ClusterInfo = {}

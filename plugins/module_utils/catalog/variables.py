@@ -9,6 +9,7 @@
 from __future__ import annotations
 
 from ..accept.options import CanaryOptions
+from ..alerts.options import AlertsOptions, WatchOptions
 from ..ceph.options import GatewayOptions, InitOptions
 from ..cluster.options import ClusterOptions
 from ..drain.options import MaintenanceOptions
@@ -18,9 +19,12 @@ from ..host.options import HostOptions
 from ..network.options import NetworkOptions
 from ..recover.options import RecoverOptions
 from ..restore.options import DrillOptions, RestoreOptions
+from ..security.options import SecurityOptions
 
 CHECKED = (
     CanaryOptions,
+    AlertsOptions,
+    WatchOptions,
     GatewayOptions,
     InitOptions,
     ClusterOptions,
@@ -32,4 +36,5 @@ CHECKED = (
     RecoverOptions,
     DrillOptions,
     RestoreOptions,
+    SecurityOptions,
 )

@@ -136,7 +136,7 @@ def _read_fields(kind: Any, given: Mapping[str, Any], path: str, findings: list[
     try:
         return kind(**values) if len(findings) == known else None
     except Invalid as error:
-        findings.append(error.finding.inside(path) if "[" in path else error.finding)
+        findings.append(error.finding.inside(path))
         return None
 
 

@@ -77,7 +77,7 @@ def _watch(machine: Machine, found: Found) -> None:
         return
     found.add("pve_alerts_watch", True)
     for name, variable in _WATCH.items():
-        if config[name] != options.WATCH[name]["default"]:
+        if config[name] != getattr(options.WatchOptions(), name):
             found.add(f"pve_alerts_{variable}", config[name])
     found.add("pve_ceph_health_accept", config["ceph_accept"])
     found.add("pve_verify_known", config.get("known") or {})

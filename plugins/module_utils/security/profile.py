@@ -7,13 +7,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import Any
 
 from ..machine.commands import Command
 from ..machine.configuration import HEADER, Refresh, Setting
 from ..machine.machine import Machine
 from . import sshd
+from .options import SecurityOptions
 
 PACKAGES = ("fail2ban", "python3-systemd")
 JAILS = "/etc/fail2ban/jail.d/baremetal-proxmox.local"
@@ -50,14 +51,14 @@ _ONLY_1_3 = "DISABLE_TLS_1_2=1\nDISABLE_TLS_1_3=0\n"
 _BEGIN, _END = "# BEGIN baremetal.proxmox\n", "# END baremetal.proxmox\n"
 
 
-def fail2ban(machine: Machine, given: Mapping[str, Any]) -> Setting:
+def fail2ban(machine: Machine, options: SecurityOptions) -> Setting:
     state = machine.services(["fail2ban"])["fail2ban"]
-    if not given["hardening"]:
+    if not options.hardening:
         # Debian enables the jail sshd by itself, which would then spare nobody
         refresh = [_DISABLE] if machine.lstat(INSTALLED) else [_RESTART] if state == "active" else []
         return Setting("fail2ban", dict.fromkeys((JAILS, FILTER)), refresh=refresh)
     ssh, web = (
-        _JAIL.format(name=name, trusted=" ".join(given["trusted"]), known=_KNOWN) for name in ("sshd", "proxmox")
+        _JAIL.format(name=name, trusted=" ".join(options.trusted), known=_KNOWN) for name in ("sshd", "proxmox")
     )
     ports = sshd.ports(machine)
     # 22 is the default of the jail
@@ -67,12 +68,12 @@ def fail2ban(machine: Machine, given: Mapping[str, Any]) -> Setting:
     return Setting("fail2ban", files, refresh=[_CHECK, _ENABLE, _RESTART], stale=state != "active")
 
 
-def tls(machine: Machine, given: Mapping[str, Any]) -> Iterator[Setting]:
+def tls(machine: Machine, options: SecurityOptions) -> Iterator[Setting]:
     """A shell reads the file, so the last value counts (read_proxy_config in PVE/APIServer/Utils.pm)."""
     text = machine.read(PROXY)
     rest = re.sub(f"{_BEGIN}.*?{_END}", "", text or "", flags=re.DOTALL)
-    if given["hardening"] and machine.has_proxmox:
-        lines = f"CIPHERS='{given['tls_ciphers']}'\n{_ONLY_1_3 if given['tls_minimum'] == '1.3' else ''}"
+    if options.hardening and machine.has_proxmox:
+        lines = f"CIPHERS='{options.tls_ciphers}'\n{_ONLY_1_3 if options.tls_minimum == '1.3' else ''}"
         rest += "\n" if rest and not rest.endswith("\n") else ""
         yield Setting("tls", {PROXY: f"{rest}{_BEGIN}{lines}{_END}"}, refresh=[_RELOAD_PROXY])
     elif text and rest != text:

@@ -11,10 +11,9 @@ each machine, so it also works while /etc/pve does not. Everything that can lock
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from functools import cached_property
 from itertools import takewhile
-from typing import Any
 
 from ..cluster.membership import parse_json
 from ..core.errors import InputError, ProxmoxError
@@ -23,6 +22,7 @@ from ..machine.configuration import HEADER, Refresh, Setting
 from ..machine.machine import Machine
 from . import sshd
 from .keys import public_key
+from .options import SecurityOptions
 
 DIRECTORY = "/etc/ssh/baremetal-proxmox"
 CONF, KEYS, REVOKED = (f"{DIRECTORY}/{name}" for name in ("sshd.conf", "authorized_keys", "revoked_keys"))
@@ -61,12 +61,12 @@ def _with_own_keys(files: str) -> str:
 class Logins:
     """An option that is not set stays as it is."""
 
-    def __init__(self, machine: Machine, given: Mapping[str, Any]) -> None:
+    def __init__(self, machine: Machine, options: SecurityOptions) -> None:
         self.machine = machine
-        keys, revoked, hardening = given["ssh_keys"], given["revoked_ssh_keys"], given["hardening"]
+        keys, revoked, hardening = options.ssh_keys, options.revoked_ssh_keys, options.hardening
         self.keys = lines(machine, KEYS) if keys is None else [line.strip() for line in keys]
         self._dropped = _list_keys(lines(machine, KEYS)) - _list_keys(self.keys)
-        if not given["exclusive"]:
+        if not options.exclusive:
             self.keys += [line for line in lines(machine, KEYS) if public_key(line) in self._dropped]
             self._dropped = set()
         self.revoked = lines(machine, REVOKED) if revoked is None else [str(public_key(line)) for line in revoked]

@@ -13,9 +13,10 @@ argument_specs:
         elements: str
         default: []
         description: Email addresses that receive alerts.
-      pve_alerts_relay:
+      pve_alerts_relay:  # generated
         type: dict
-        description: SMTP relay through which Postfix sends all mail from the host.
+        description: The SMTP server through which Postfix sends all mail. Postfix replaces any other mail server on the
+          machine.
         options:
           server:
             type: str
@@ -32,7 +33,7 @@ argument_specs:
           verify:
             type: bool
             default: true
-            description: Verify the certificate of the server.
+            description: Verify the certificate of the server against the machine's authorities and C(server).
           username:
             type: str
             description: User name for the relay.
@@ -85,10 +86,10 @@ argument_specs:
         type: bool
         default: true
         description: Send a test message to each notification target that is new or has changed.
-      pve_alerts_syslog:
+      pve_alerts_syslog:  # generated
         type: list
         elements: dict
-        description: Servers that rsyslog forwards the logs to. An empty list disables forwarding.
+        description: Servers that rsyslog forwards the logs to. An empty list ends that.
         options:
           server:
             type: str
@@ -117,18 +118,19 @@ argument_specs:
         description: >-
           Whether nodes and backup servers run the health monitor. By default, the monitor runs if you configure
           recipients, webhooks or a heartbeat. V(false) removes the monitor.
-      pve_alerts_watch_interval:
+      pve_alerts_watch_interval:  # generated
         type: int
         default: 60
-        description: Check interval of the health monitor in seconds. An alert fires when a problem persists for two intervals.
-      pve_alerts_full_percent:
+        description: Seconds between two checks of the health monitor. A problem is reported when it has lasted for two
+          of them.
+      pve_alerts_full_percent:  # generated
         type: int
         default: 85
-        description: Usage in percent at which a storage counts as full.
-      pve_alerts_backup_max_age:
+        description: Usage in percent from which a storage counts as full.
+      pve_alerts_backup_max_age:  # generated
         type: str
         default: 8d
-        description: Maximum age of the latest backup of each guest that is in a backup job.
+        description: Age from which the latest backup of a guest in a backup job is too old.
       pve_alerts_heartbeat:
         type: str
         no_log: true

@@ -11,21 +11,18 @@ from ansible.module_utils.basic import AnsibleModule
 from ...api.client import CONNECTION_SPEC, Client
 from ...definitions.operation import Operation, Result
 from .. import proof
+from ..options import NotificationTestOptions
 
 
 class NotificationTest(Operation):
     module = "notification_test"
-    arguments = {
-        "targets": {"type": "list", "elements": "str"},
-        "force": {"type": "bool", "default": False},
-        "on_failure": {"type": "str", "choices": ["fail", "warn"], "default": "fail"},
-    }
+    options = NotificationTestOptions
     connection = CONNECTION_SPEC
     planned = True
     api = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return proof.converge(module, Client.from_module)
+        return proof.send_tests(module, Client.from_module)
 
     documentation = """
 short_description: Send a test message to notification targets
@@ -45,13 +42,6 @@ attributes:
   diff_mode:
     description: Has no differences to return.
     support: none
-options:
-  targets:
-    description: Names of the targets. Defaults to all that a matcher uses.
-  force:
-    description: Also test targets that have passed, and record nothing.
-  on_failure:
-    description: Whether a message that cannot be sent fails the task.
 """
     examples = """
 - name: Test all targets from each node

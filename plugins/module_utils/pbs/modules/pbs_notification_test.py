@@ -10,19 +10,20 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ...alerts import proof
 from ...alerts.modules.notification_test import NotificationTest
+from ...alerts.options import NotificationTestOptions
 from ...api.client import BACKUP_CONNECTION_SPEC, Client
 from ...definitions.operation import Operation, Result
 
 
 class PbsNotificationTest(Operation):
     module = "pbs_notification_test"
-    arguments = NotificationTest.arguments
+    options = NotificationTestOptions
     connection = BACKUP_CONNECTION_SPEC
     planned = True
     api = True
 
     def converge(self, module: AnsibleModule) -> Result:
-        return proof.converge(module, Client.backup_server)
+        return proof.send_tests(module, Client.backup_server)
 
     documentation = """
 short_description: Send a test message to the notification targets of a Proxmox Backup Server
@@ -43,13 +44,6 @@ attributes:
   diff_mode:
     description: Has no differences to return.
     support: none
-options:
-  targets:
-    description: Names of the targets. Defaults to all that a matcher uses.
-  force:
-    description: Also test targets that have passed, and record nothing.
-  on_failure:
-    description: Whether a message that cannot be sent fails the task.
 """
     examples = """
 - name: Test all targets

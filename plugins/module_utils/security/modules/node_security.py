@@ -9,19 +9,21 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ...definitions.operation import Operation, Result
+from ...definitions.option import read_options
 from ...machine.machine import Machine, require_root
-from ..converge import converge
-from ..options import ARGUMENTS
+from ..options import SecurityOptions
+from ..securing import secure_machine
 
 
 class NodeSecurity(Operation):
     module = "node_security"
-    arguments = ARGUMENTS
+    options = SecurityOptions
     planned = True
 
     def converge(self, module: AnsibleModule) -> Result:
+        options = read_options(SecurityOptions, module.params)
         require_root()
-        return converge(Machine(), module.params, check=module.check_mode, warn=module.warn)
+        return secure_machine(Machine(), options, check=module.check_mode, warn=module.warn)
 
     documentation = """
 short_description: Manage root's SSH keys and a hardening profile that a cluster survives
@@ -35,33 +37,6 @@ notes:
   - It lets root in nowhere that sshd's own configuration keeps root out, and warns of C(Match) blocks that win over its settings.
 extends_documentation_fragment:
   - baremetal.proxmox.node
-options:
-  ssh_keys:
-    description:
-      - Public keys that may log in as root, as lines of C(authorized_keys).
-      - >-
-        A key that this module has added and that is no longer listed is removed. If another of root's key files has it, it is
-        revoked for root, unless it is a node's.
-  exclusive:
-    description: Whether O(ssh_keys) is complete. With V(false), the keys of earlier runs stay.
-    version_added: 0.8.0
-  revoked_ssh_keys:
-    description: Public keys that no user can log in with, in whichever file they are.
-  hardening:
-    description:
-      - V(true) refuses root's password in SSH, has fail2ban watch SSH and the web login, and sets the TLS options of pveproxy.
-      - V(false) takes that back. The package fail2ban stays, and is turned off if it came with the profile.
-  trusted:
-    description:
-      - Addresses and networks that fail2ban never bans. It also spares those that have logged in with a key within a week.
-  tls_minimum:
-    description: Oldest version of TLS that pveproxy accepts, with O(hardening).
-  tls_ciphers:
-    description: Its ciphers for TLS 1.2, with O(hardening).
-  confirm_timeout:
-    description: Seconds after which an unconfirmed change to the SSH configuration is rolled back.
-  confirm:
-    description: Only confirm the last change. The task sets this itself for its second login.
 """
     examples = """
 - name: Let the administrators in, by key only

@@ -9,8 +9,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
+from ....module_utils.alerts.options import AlertsOptions, NotificationTestOptions, WatchOptions
 from ....module_utils.definitions.changes import refuse
 from ...host.phases import machines
+from ...inventory.values import arguments
 from ...steps import health_policy
 from ...steps.context import Data, Host
 from ...steps.model import Call, Phase, Work
@@ -27,7 +29,6 @@ class Side:
 
 OF_CLUSTER = Side("notification", "pve_datacenter_notification")
 OF_SERVER = Side("pbs_notification", "pbs_server_notification")
-_WATCH = ("full_percent", "backup_max_age")
 
 
 def routes(host: Host) -> Routes:
@@ -102,39 +103,36 @@ def _heartbeat(host: Host) -> str | None:
     return url
 
 
-def _watch(host: Host) -> Data:
+def _watch(host: Host) -> Any:
     values, heartbeat = host.values, _heartbeat(host)
     if "pve_alerts_watch" not in values and not (routes(host) or heartbeat):
-        return {}
-    options = {
-        "enabled": values.get("pve_alerts_watch", True),
-        **values.pick(interval="pve_alerts_watch_interval", **{name: f"pve_alerts_{name}" for name in _WATCH}),
-        "known": health_policy.known(host),
-    }
-    if heartbeat is not None:
-        options["heartbeat"] = heartbeat
-    if machines.is_server(host):
-        options["backup_server"] = True
+        return None
+    options = values.fill(
+        "pve_alerts",
+        WatchOptions,
+        enabled=values.get("pve_alerts_watch", True),
+        known=health_policy.known(host),
+        heartbeat=heartbeat,
+        backup_server=machines.is_server(host) or None,
+    )
     if host.name in host.run.nodes:
-        options |= _cluster_watch(host)
+        options |= arguments(
+            WatchOptions,
+            services=sorted(values["pve_verify_services"]),
+            ceph_accept=values.get("pve_ceph_health_accept", []),
+            ceph_flags=sorted(name for name, value in values.get("pve_ceph_flags", {}).items() if value),
+            reporting_storages=_reporting(host) if values["pve_backup_storages"] else None,
+        )
     return options
 
 
-def _cluster_watch(host: Host) -> Data:
-    values = host.values
-    return {
-        "services": sorted(values["pve_verify_services"]),
-        "ceph_accept": values.get("pve_ceph_health_accept", []),
-        "ceph_flags": sorted(name for name, value in values.get("pve_ceph_flags", {}).items() if value),
-        **({"reporting_storages": _reporting(host)} if values["pve_backup_storages"] else {}),
-    }
-
-
-def _options(host: Host) -> Data:
-    options = host.values.pick(relay="pve_alerts_relay", syslog="pve_alerts_syslog")
-    options |= {"root_mail": True} if routes(host) or "relay" in options else {}
-    watch = _watch(host) if host.name in host.run.nodes or machines.is_server(host) else {}
-    return options | ({"watch": watch} if watch else {})
+def _options(host: Host) -> Any:
+    """Empty if there is nothing to do."""
+    watch = _watch(host) if host.name in host.run.nodes or machines.is_server(host) else None
+    options = host.values.fill("pve_alerts", AlertsOptions, watch=watch)
+    if routes(host) or "relay" in options:
+        options |= arguments(AlertsOptions, root_mail=True)
+    return options
 
 
 @PHASE.step("node_alerts", leaf=True)
@@ -150,7 +148,7 @@ def _test(host: Host, side: Side) -> Work:
         mails = [one for one in own_targets(host, side) if one.get("type") == "sendmail" and not one.get("disable")]
         names += [one["name"] for one in mails if one["name"] != TO_ROOT]
     if names and host.values["pve_alerts_test"]:
-        yield Call({"targets": names})
+        yield Call(arguments(NotificationTestOptions, targets=names))
 
 
 @PHASE.step("notification_test", once=True, leaf=True, after=["alerts.cluster", "alerts.machine", "resources.cluster"])

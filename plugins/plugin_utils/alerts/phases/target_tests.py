@@ -9,6 +9,8 @@ A failure is only a warning: the target is configured, and its receiver may be a
 
 from __future__ import annotations
 
+from ....module_utils.alerts.options import NotificationTestOptions
+from ...inventory.values import arguments
 from ...steps.context import Data, Host
 from ...steps.model import Call, Phase, Work
 from . import alerts
@@ -22,7 +24,7 @@ def _test(host: Host, side: alerts.Side, result: Data) -> Work:
     keys = [one["item"].partition(":") for one in changes if one["action"] != "delete"]
     names = [name for kind, _colon, name in keys if kind != "sendmail" or "pve_alerts_relay" not in host.values]
     if names and host.values["pve_alerts_test"]:
-        yield Call({"targets": names, "force": True, "on_failure": "warn"}, ())
+        yield Call(arguments(NotificationTestOptions, targets=names, force=True, on_failure="warn"), ())
 
 
 @PHASE.step("notification_test", once=True, part_of="resources.cluster", checkable=False)

@@ -26,10 +26,6 @@ from ..routes import MATCHER, Routes
 
 _ROUTES = ("pve_alerts_mailto", "pve_alerts_webhooks", "pve_alerts_severities")
 _USUAL = {25: "starttls", 465: "tls", 587: "starttls", 6514: "tls"}
-_WATCH = {
-    "interval": "pve_alerts_watch_interval",
-    **{name: f"pve_alerts_{name}" for name in ("full_percent", "backup_max_age", "heartbeat")},
-}
 
 
 def _routes(host: Host) -> Routes:
@@ -38,11 +34,8 @@ def _routes(host: Host) -> Routes:
 
 def values(inventory: Inventory) -> Iterator[Finding]:
     for host in inventory.all():
-        watch = {name: host.get(variable) for name, variable in _WATCH.items() if host.get(variable) is not None}
-        given = {"relay": host.get("pve_alerts_relay"), "syslog": host.get("pve_alerts_syslog"), "watch": watch}
-        for finding in options.check(given):
-            path = _WATCH.get(finding.path.removeprefix("watch."), f"pve_alerts_{finding.path}")
-            yield replace(finding, path=path, host=host.name)
+        if (url := host.get("pve_alerts_heartbeat")) and (problem := options.url_problem(url)):
+            yield host.place("pve_alerts_heartbeat").finding(problem)
         yield from (replace(finding, host=host.name) for finding in _routes(host).problems())
 
 

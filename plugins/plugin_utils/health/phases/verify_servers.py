@@ -9,6 +9,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Iterator
 
+from ....module_utils.alerts.options import NotificationTestOptions
 from ....module_utils.health.rows.backups import JobConflict, PinnedStorage
 from ....module_utils.health.rows.machine import Unreachable
 from ....module_utils.health.sources.machine import bonds_in
@@ -16,6 +17,7 @@ from ....module_utils.health.sources.source import Machines
 from ....module_utils.health.table import Examination
 from ...backups.phases import backup, backup_conflicts
 from ...backups.storages import Server
+from ...inventory.values import arguments
 from ...steps.context import Data, Host, node_of
 from ...steps.model import Call, Phase, Work
 from ..findings import of_machine, of_server_on_node
@@ -48,7 +50,8 @@ def health(host: Host) -> Work:
 def _tests(host: Host, names: Iterable[str]) -> Work:
     """From each machine, because each has its own way out."""
     wanted = host.values["pve_verify_notifications"]
-    return (Call({"force": True, "on_failure": "warn"}, on=name) for name in names if wanted)
+    options = arguments(NotificationTestOptions, force=True, on_failure="warn")
+    return (Call(options, on=name) for name in names if wanted)
 
 
 @PHASE.step("notification_test", reads=True, checkable=False)

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from ....module_utils.security.options import SecurityOptions
 from ...common.ip import address
 from ...host.phases import machines
 from ...steps import provenance
@@ -13,7 +14,6 @@ from ...steps.context import Data, Host
 from ...steps.model import Call, Phase, Work
 
 SSH_KEYS = "pve_security_ssh_keys"
-_PROFILE = ("tls_minimum", "tls_ciphers")
 
 
 def _wishes(host: Host) -> Data:
@@ -33,11 +33,9 @@ def _peers(host: Host) -> list[str]:
 
 @PHASE.step("node_security", leaf=True)
 def machine(host: Host) -> Work:
-    if options := dict(_wishes(host)):
-        values = host.values
-        if provenance.is_replaced(host, provenance.trace(host, [SSH_KEYS])):
-            options["exclusive"] = False
-        if options.get("hardening"):
-            options |= values.pick(**{name: f"pve_security_{name}" for name in _PROFILE})
-            options["trusted"] = sorted({*values["pve_security_trusted"], *_peers(host)})
-        yield Call(options | values.pick(confirm_timeout="pve_security_confirm_timeout"))
+    if wishes := _wishes(host):
+        trusted = {*host.values["pve_security_trusted"], *_peers(host)} if wishes.get("hardening") else set()
+        is_replaced = provenance.is_replaced(host, provenance.trace(host, [SSH_KEYS]))
+        yield Call(
+            host.values.fill("pve_security", SecurityOptions, exclusive=not is_replaced, trusted=sorted(trusted))
+        )

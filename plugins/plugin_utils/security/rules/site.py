@@ -2,35 +2,38 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The proxy, the CA certificates, SSH keys and the hardening profile: the rules of their modules."""
+"""The proxy, the CA certificates and revoked SSH keys: the rules of their modules."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import Any
 
 from ....module_utils.apt import base
 from ....module_utils.apt.options import BaseOptions
 from ....module_utils.core.findings import Finding
 from ....module_utils.definitions.option import options_of
-from ....module_utils.security import options as security
-from ...inventory.inventory import Host, Inventory
-
-Check = Callable[[Mapping[str, Any]], Iterable[Finding]]
+from ....module_utils.security.options import find_revoked
+from ...inventory.inventory import Inventory
 
 
-def _checked(host: Host, role: str, options: Iterable[str], check: Check) -> Iterator[Finding]:
-    names = {name: f"{role}_{name}" for name in options if f"{role}_{name}" not in host.broken}
-    given = {name: host.get(variable) for name, variable in names.items() if host.get(variable) is not None}
-    for finding in check(given):
-        yield replace(finding, path=f"{role}_{finding.path}", host=host.name)
-
-
-def machines(inventory: Inventory) -> Iterator[Finding]:
+def proxy_and_authorities(inventory: Inventory) -> Iterator[Finding]:
     for host in inventory.all():
-        yield from _checked(host, "pve_base", options_of(BaseOptions), base.check)
-        yield from _checked(host, "pve_security", security.ARGUMENTS, security.check)
+        given = {}
+        for name in options_of(BaseOptions):
+            variable = f"pve_base_{name}"
+            if variable not in host.broken and host.get(variable) is not None:
+                given[name] = host.get(variable)
+        for finding in base.check(given):
+            yield replace(finding, path=f"pve_base_{finding.path}", host=host.name)
 
 
-RULES = (machines,)
+def revoked_keys(inventory: Inventory) -> Iterator[Finding]:
+    for host in inventory.all():
+        for finding in find_revoked(
+            host.get("pve_security_ssh_keys", ()), host.get("pve_security_revoked_ssh_keys", ())
+        ):
+            yield replace(finding.inside("pve_security_ssh_keys"), host=host.name)
+
+
+RULES = (proxy_and_authorities, revoked_keys)

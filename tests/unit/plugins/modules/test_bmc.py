@@ -13,6 +13,7 @@ from typing import Any
 
 import pytest
 import redfish
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import variables
 from ansible_collections.baremetal.proxmox.plugins.modules import bmc as module
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
@@ -117,6 +118,9 @@ def test_one_bmc_for_several_machines(tmp_path: Path, monkeypatch: pytest.Monkey
     with redfish.serve(tmp_path, blades) as bmc:
         refused = run_module(monkeypatch, lambda _connect: module.main(), {**bmc.login, "power": "on"})
         assert "manages 2 machines. Set serial to one of: A1, A2." in refused["msg"]
+        from_step = {**bmc.login, variables.KEY: {"serial": "pve_install_serial"}}
+        refused = run_module(monkeypatch, lambda _connect: module.main(), from_step)
+        assert "Set pve_install_serial to one of" in refused["msg"]
         run_module(monkeypatch, lambda _connect: module.main(), {**bmc.login, "power": "on", "serial": "A2"})
     assert [one.running for one in blades] == [False, True]
 

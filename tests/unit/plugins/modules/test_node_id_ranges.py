@@ -55,7 +55,7 @@ def test_only_missing_ids_are_added(grant, tmp_path, before, id_maps, added):
 
 @pytest.mark.parametrize("id_map", ["", "u 1000 1000", "x 0 0 1", "u 0 0 1\nalice:0:1"])
 def test_malformed_map_changes_nothing(grant, tmp_path, id_map):
-    assert "id_maps: expected" in grant(["u 0 5 1", id_map])["msg"]
+    assert "id_maps[1]: expected" in grant(["u 0 5 1", id_map])["msg"]
     assert not (tmp_path / "etc/subuid").exists()
 
 

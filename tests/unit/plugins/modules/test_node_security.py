@@ -118,7 +118,7 @@ def test_an_sshd_that_ignores_the_file_is_an_error(box, monkeypatch):
         ({"revoked_ssh_keys": [f'"{key(1)}" {key(2)}']}, "revoked_ssh_keys[0]"),
         ({"revoked_ssh_keys": [key(9)]}, "revoked_ssh_keys"),
         ({"revoked_ssh_keys": [key(8)]}, "revoked_ssh_keys"),
-        ({"hardening": True, "trusted": ["office"]}, "trusted"),
+        ({"hardening": True, "trusted": ["office"]}, "trusted[0]"),
         ({"hardening": True, "tls_ciphers": "HIGH:'$(id)'"}, "tls_ciphers"),
     ],
 )

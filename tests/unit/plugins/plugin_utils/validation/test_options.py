@@ -28,6 +28,7 @@ SCALARS = [
     *("", " ", "two words", "a\nb", "../x", "$(reboot)", "x", " x ", "8G", "ipmi", "Europe/Vienna", "192.0.2.1"),
     "6.17.13-2-pve",
     "2026-11-21",
+    *("8d", "ECDHE+AESGCM", "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI" + "A" * 43),
     "iqn.2026-01.org.example:pve1",
 ]
 VALUES = [
@@ -39,6 +40,8 @@ VALUES = [
     {"kvm": "a=1"},
     {"a b": "c"},
     {"a": ""},
+    {"server": "x"},
+    {"server": "x", "sender": "rack@example.org"},
     {"address": "192.0.2.1", "guests": ["192.0.2.2"]},
 ]
 

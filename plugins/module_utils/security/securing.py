@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module C(node_security). Its action calls it a second time, over a new connection, to confirm a change of SSH."""
+"""The work of C(node_security). Its action calls it a second time, over a new connection, to confirm a change of SSH."""
 
 from __future__ import annotations
 
@@ -19,22 +19,24 @@ from ..definitions.changes import refuse
 from ..machine.configuration import Configuration
 from ..machine.files import write
 from ..machine.machine import Machine
-from . import options, profile, rollback
+from . import profile, rollback
+from .options import SecurityOptions
 from .ssh import Logins
 
 
-def converge(machine: Machine, given: Mapping[str, Any], *, check: bool, warn: Callable[[str], None]) -> dict[str, Any]:
-    refuse(list(options.check(given)))
-    if given["confirm"]:
-        return {"changed": False, "state": "unchanged" if check else _confirm(machine, given)}
-    wanted = Logins(machine, given)
+def secure_machine(
+    machine: Machine, options: SecurityOptions, *, check: bool, warn: Callable[[str], None]
+) -> dict[str, Any]:
+    if options.confirm:
+        return {"changed": False, "state": "unchanged" if check else _confirm(machine, options)}
+    wanted = Logins(machine, options)
     wanted.require_safe()
     refuse([Finding("", text) for text in wanted.list_defeats()])
     for warning in wanted.warnings():
         warn(f"{machine.hostname}: {warning}")
-    installed, others = _profile(machine, given, check=check)
+    installed, others = _profile(machine, options, check=check)
     unconfirmed = rollback.is_armed(machine)
-    logins = _logins(machine, given, check=check)
+    logins = _logins(machine, options, check=check)
     result = {
         "changed": bool(installed or others["changed"] or logins["changed"] or unconfirmed),
         "state": "unconfirmed" if (logins["changed"] or unconfirmed) and not check else "unchanged",
@@ -48,12 +50,12 @@ def converge(machine: Machine, given: Mapping[str, Any], *, check: bool, warn: C
     )
 
 
-def _profile(machine: Machine, given: Mapping[str, Any], *, check: bool) -> tuple[list[str], Mapping[str, Any]]:
-    if given["hardening"] is None:
+def _profile(machine: Machine, options: SecurityOptions, *, check: bool) -> tuple[list[str], Mapping[str, Any]]:
+    if options.hardening is None:
         return [], Configuration(machine, []).result(check=True)
-    jails = profile.fail2ban(machine, given)
-    configuration = Configuration(machine, [jails, *profile.tls(machine, given)])
-    versions = machine.packages(profile.PACKAGES if given["hardening"] else ())
+    jails = profile.fail2ban(machine, options)
+    configuration = Configuration(machine, [jails, *profile.tls(machine, options)])
+    versions = machine.packages(profile.PACKAGES if options.hardening else ())
     missing = [name for name, version in versions.items() if version is None]
     if missing and not check:
         # fail2ban starts with its installation, and has to know whom to spare by then
@@ -65,13 +67,13 @@ def _profile(machine: Machine, given: Mapping[str, Any], *, check: bool) -> tupl
     return missing, configuration.result(check=check)
 
 
-def _logins(machine: Machine, given: Mapping[str, Any], *, check: bool) -> Mapping[str, Any]:
+def _logins(machine: Machine, options: SecurityOptions, *, check: bool) -> Mapping[str, Any]:
     if check:
-        return Configuration(machine, [Logins(machine, given).setting()]).result(check=True)
+        return Configuration(machine, [Logins(machine, options).setting()]).result(check=True)
     with rollback.locked(machine):
-        configuration, armed = Configuration(machine, [Logins(machine, given).setting()]), rollback.is_armed(machine)
+        configuration, armed = Configuration(machine, [Logins(machine, options).setting()]), rollback.is_armed(machine)
         if configuration.result(check=True)["changed"] or armed:
-            rollback.arm(machine, given["confirm_timeout"])
+            rollback.arm(machine, options.confirm_timeout)
         try:
             return configuration.result(check=False)
         except ProxmoxError:
@@ -81,9 +83,9 @@ def _logins(machine: Machine, given: Mapping[str, Any], *, check: bool) -> Mappi
             raise
 
 
-def _confirm(machine: Machine, given: Mapping[str, Any]) -> str:
+def _confirm(machine: Machine, options: SecurityOptions) -> str:
     with rollback.locked(machine):
-        setting = Logins(machine, given).setting()
+        setting = Logins(machine, options).setting()
         kept = all(machine.read(path) == text for path, text in setting.files.items())
         if kept or not rollback.is_armed(machine):
             rollback.disarm(machine)

@@ -2,11 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module C(node_alerts)."""
+"""Installs and configures what gets the messages of a machine out: mail, log forwarding and the health monitor."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from dataclasses import asdict
 from typing import Any
 
 from ..apt import packages
@@ -16,23 +17,29 @@ from ..core import wording
 from ..core.effects import Change
 from ..core.errors import InputError
 from ..definitions.changes import refuse
+from ..health.known import mistakes
 from ..machine.configuration import Configuration, Setting
 from ..machine.machine import Machine
-from . import mail, options, syslog, watch_setup
+from . import mail, syslog, watch_setup
+from .options import WATCH_CONFIG, AlertsOptions
 
 
-def converge(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[str, Any]:
-    refuse(list(options.check(given)))
-    relay = given["relay"] and mail.with_password(machine, given["relay"])
-    watch = given["watch"] and _with_kept(machine, given["watch"])
+def install_alerts(
+    machine: Machine, options: AlertsOptions, *, check: bool, warn: Callable[[str], None]
+) -> dict[str, Any]:
+    if options.watch:
+        refuse([mistake.inside("watch.known") for mistake in mistakes(options.watch.known)])
+    servers = syslog.with_present_framing(machine, list(map(asdict, options.syslog)), warn) if options.syslog else []
+    relay = mail.with_password(machine, asdict(options.relay)) if options.relay else None
+    watch = _with_kept(machine, asdict(options.watch)) if options.watch else None
     if watch and watch["enabled"] and not check:
         _require_product(machine, backup_server=watch["backup_server"])
-    names = [*mail.packages(machine, relay, root_mail=given["root_mail"]), *syslog.packages(given["syslog"] or ())]
+    names = [*mail.packages(machine, relay, root_mail=options.root_mail), *syslog.packages(servers)]
     installed = _install(machine, names, check=check)
     settings: list[Setting] = []
     settings += mail.relay_settings(machine, relay) if relay else ()
-    settings += mail.root_mail_settings(machine) if given["root_mail"] else ()
-    settings += syslog.settings(machine, given["syslog"]) if given["syslog"] is not None else ()
+    settings += mail.root_mail_settings(machine) if options.root_mail else ()
+    settings += syslog.settings(machine, servers) if options.syslog is not None else ()
     changes: list[Change] = []
     if watch:
         if not (watch["enabled"] or check) and watch_setup.is_installed(machine):
@@ -66,7 +73,7 @@ def _install(machine: Machine, names: list[str], *, check: bool) -> list[str]:
 
 def _with_kept(machine: Machine, watch: Mapping[str, Any]) -> Mapping[str, Any]:
     """A gathered inventory knows neither the heartbeat, which is a secret, nor the servers of its storages."""
-    present = {"heartbeat": "", "reporting_storages": [], **parse_json(machine.read(options.WATCH_CONFIG))}
+    present = {"heartbeat": "", "reporting_storages": [], **parse_json(machine.read(WATCH_CONFIG))}
     present["backup_server"] = bool(present.get("backup_server")) and machine.has_backup_server
     kept = ("heartbeat", "reporting_storages", "backup_server")
     return {**watch, **{name: present[name] for name in kept if watch[name] is None}}
