@@ -3083,6 +3083,31 @@
     - >-
       pve1, pve2, pve3: pve_backup_jobs: the inventory names nobody who would hear of a failure of nightly. Set
       pve_alerts_mailto or pve_alerts_webhooks
+- name: nested alerts that lack a part
+  set:
+    pve.pve_alerts_relay: {server: [smtp.example.org], sender: rack@example.org}
+    pve.pve_alerts_syslog: [{port: 514}, null, {server: logs.example.org, protocol: udp, framing: newline}]
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_alerts_relay.server: expected a string, found a list
+    - >-
+      pve1, pve2, pve3: pve_alerts_syslog[0].server: required. Host name or address
+    - >-
+      pve1, pve2, pve3: pve_alerts_syslog[1]: expected a dictionary, found null. Required keys: server
+    - >-
+      pve1, pve2, pve3: pve_alerts_syslog[2].framing: only valid for the protocols tcp and tls
+- name: nested alerts that contradict themselves
+  set:
+    pve.pve_alerts_relay: {server: smtp.example.org, sender: rack@example.org, username: rack, security: none}
+    pve.pve_alerts_syslog: [{server: logs.example.org, protocol: udp, framing: newline}]
+    pve.pve_alerts_heartbeat: ping.example.org/7f3a
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_alerts_relay.security: none would send the password in the clear. Use starttls or tls
+    - >-
+      pve1, pve2, pve3: pve_alerts_syslog[0].framing: only valid for the protocols tcp and tls
+    - >-
+      pve1, pve2, pve3: pve_alerts_heartbeat: expected an HTTP or HTTPS URL without a login
 - name: wrong routes
   set:
     pve.pve_alerts_mailto: [ops]
@@ -3132,9 +3157,9 @@
     - >-
       pve1, pve2, pve3: pve_host_kernel: expected a kernel such as 6.17.13-2-pve, or latest, found '6.14'
     - >-
-      pve1, pve2, pve3: pve_base_proxy: expected a URL such as http://proxy.example.org:3128
-    - >-
       pve1, pve2, pve3: pve_security_ssh_keys[0]: expected one public key such as 'ssh-ed25519 AAAA… admin'
+    - >-
+      pve1, pve2, pve3: pve_base_proxy: expected a URL such as http://proxy.example.org:3128
 - name: settings of a backup server on a node
   inventory:
     all: {vars: {pbs_server_timezone: Europe/Vienna, pve_cluster_name: prod}}

@@ -278,7 +278,7 @@ def test_names_of_cluster(monkeypatch):
     def attempt(name):
         arguments = {"name": "rack", "links": [{"number": 0, "address": name}], "peer": {"address": name}}
         message = run_module(monkeypatch, lambda _connect: cluster.main(), arguments)["msg"]
-        assert "links.address: " in message
+        assert "links[0].address: " in message
         assert "peer.address: " in message or not name
 
     monkeypatch.setattr("os.geteuid", lambda: 0)
