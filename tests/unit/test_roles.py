@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import importlib
 import re
 from pathlib import Path
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.option import options_of
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.catalog.registry import POSITION, STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import SPECS
 
@@ -29,6 +31,14 @@ def test_python_is_bootstrapped_in_one_place():
     assert raw == [ROLES / "pve_host" / "tasks" / "python.yml"]
 
 
+def list_filled(file):
+    """Return the variables that the steps of a file pass on with fill()."""
+    name = ".".join(file.relative_to(ROLES.parent).with_suffix("").parts)
+    steps = importlib.import_module(f"ansible_collections.baremetal.proxmox.{name}")
+    kinds = [getattr(steps, kind) for kind in re.findall(r"\.fill\(\s*[^,]+,\s*([A-Z]\w+)", file.read_text())]
+    return {variable for kind in kinds for option in options_of(kind).values() for variable in option.variables}
+
+
 @pytest.mark.parametrize("phase", ["accept", "alerts", "cluster", "drill", "gather", "restore", "security"])
 def test_phase_that_lists_its_variables_leaves_none_out(phase):
     """These pass only some variables on as they are, so they cannot take the names from their modules."""
@@ -47,6 +57,8 @@ def test_phase_that_lists_its_variables_leaves_none_out(phase):
         for word in re.findall(r"\w+", file.read_text())
     }
     named |= {f"{role}_{word}" for word in re.findall(r'"(\w+)"', own)}
+    for file in utils.glob("*/phases/*.py"):
+        named |= list_filled(file)
     assert {variable for variable, owner in SPECS.roles.items() if owner == role} - named == set()
 
 

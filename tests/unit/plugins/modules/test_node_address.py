@@ -15,7 +15,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine import commands
 from ansible_collections.baremetal.proxmox.plugins.module_utils.renumber import own_address
 from ansible_collections.baremetal.proxmox.plugins.module_utils.renumber.modules import node_address as operation
-from ansible_collections.baremetal.proxmox.plugins.module_utils.view.cluster import ClusterView
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view.tasks import Tasks
 from ansible_collections.baremetal.proxmox.plugins.modules import node_address
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_cluster_gate import (  # noqa: F401
     _machine,
@@ -158,7 +158,7 @@ def test_nothing_moves_without_quorum(node):
 
 
 def test_a_backup_is_awaited(node, monkeypatch):
-    monkeypatch.setattr(ClusterView, "list_working_tasks", lambda *_given: [SimpleNamespace(type="vzdump")])
+    monkeypatch.setattr(Tasks, "list_working", lambda *_given: [SimpleNamespace(type="vzdump")])
     node.assert_refuses("the tasks on pve1", patience=0)
 
 
@@ -167,7 +167,7 @@ def test_nothing_begins_after_the_controller_has_gone(node, monkeypatch):
         monkeypatch.setattr(reader, "abandoned", lambda: True)
         return []
 
-    monkeypatch.setattr(ClusterView, "list_working_tasks", leave)
+    monkeypatch.setattr(Tasks, "list_working", leave)
     node.assert_refuses("no longer connected")
 
 

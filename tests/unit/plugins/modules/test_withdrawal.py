@@ -280,7 +280,7 @@ def test_missing_list_of_ssh_keys_is_refused(office):
 def test_replaced_list_of_ssh_keys_is_not_exclusive(tmp_path, monkeypatch):
     (tmp_path / "hosts.yml").write_text("pve_security_ssh_keys: []\n")
     run = run_with(ansible_inventory_sources=[str(tmp_path / "hosts.yml")], pve_security_ssh_keys=[key(1)])
-    assert [call.arguments.get("exclusive") for call in security.machine(run.own)] == [None]
+    assert [call.arguments.get("exclusive") for call in security.machine(run.own)] == [True]
     monkeypatch.setattr(load_extra_vars, "extra_vars", {"pve_security_ssh_keys": []}, raising=False)
     assert [call.arguments.get("exclusive") for call in security.machine(run.own)] == [False]
 

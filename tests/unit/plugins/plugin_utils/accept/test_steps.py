@@ -143,7 +143,7 @@ def test_a_node_resets_itself_if_its_bmc_is_in_doubt(serial, identity, reason):
 def test_the_bmc_is_asked_for_the_number_that_the_node_reports():
     variables = {"pve_install_bmc_address": "bmc3", "pve_install_serial": "Y8", **CONFIRMED}
     (call,) = step("identity", "pve3", "X7", variables).calls
-    assert call.arguments == {"address": "bmc3", "serial": "X7", "validate_certs": True}
+    assert call.arguments == {"address": "bmc3", "serial": "X7", "validate_certs": True, "reset": False}
     assert not step("identity", "pve3", "X7", {**variables, "ansible_run_tags": ["disks"]}).calls
 
 
