@@ -186,6 +186,16 @@ def _insist(story, playbook, limit=None, **extra):
     return [(f"{playbook}.yml", outcome.errors)]
 
 
+def _remove_failing_jobs(story):
+    """A recovery waits for them, and says: "Repair or remove it"."""
+    for job in re.findall(r"Job ([\d-]+) fails: ", story.last_run.outcome.readable):
+        story.call("DELETE", f"/cluster/replication/{job}", force=1)
+        for variables in (story.checkout.variables, story.checkout.applied):
+            apply_edit(variables, {"variable": "pve_datacenter_replication_jobs", "delete": {"id": job}})
+        story.checkout.save(commit=True)
+        story.look(is_excused=True)
+
+
 def follow(story):
     """End all faults, and finish what is unfinished, as the manual says. Then site.yml has to succeed."""
     world, failures = story.world, []
@@ -203,6 +213,7 @@ def follow(story):
     for nodes in filter(None, [",".join(world.named("new")), *returned]):
         failures += _insist(story, "recover", pve_recover_node=nodes, pve_recover_confirm=nodes)
         again += re.findall(r"pve_recover_node=(\w+) --check' afterwards", story.last_run.outcome.readable)
+        _remove_failing_jobs(story)
     for node in dict.fromkeys(again):
         failures += _insist(story, "recover", pve_recover_node=node, pve_recover_confirm=node)
     for node in story.list_drained():

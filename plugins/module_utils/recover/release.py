@@ -147,7 +147,10 @@ class Release:
             return False
         if not self._ledger.is_preview and (waiting := self._catch_up(node)) and is_held:
             problem = f"HA keeps its guests away from {node} until replication job {listed(waiting)} has succeeded"
-            self._ledger.note_obstacle(node, problem, f"{advice(node)} afterwards")
+            hint = f"{advice(node)} afterwards"
+            if errors := [f"Job {job.id} fails: {job.error.rstrip('.')}" for job in waiting.values() if job.error]:
+                hint = f"{'. '.join(errors)}. Repair or remove it. {hint}"
+            self._ledger.note_obstacle(node, problem, hint)
             return False
         return True
 
@@ -164,7 +167,7 @@ class Release:
                     found[job.id] = source, job
         return found
 
-    def _catch_up(self, node: str) -> list[str]:
+    def _catch_up(self, node: str) -> dict[str, Job]:
         """Proxmox would wait up to half an hour before it retries a job. Return those that have not succeeded."""
         lagging = self._list_lagging_jobs(node)
         failures = {job_id: job.failures for job_id, (_source, job) in lagging.items()}
@@ -181,7 +184,7 @@ class Release:
         if lagging:
             with contextlib.suppress(Timeout):
                 Deadline(self._outage.request.timeout).until("the replication", have_run, interval=3)
-        return sorted(lagging)
+        return {job_id: lagging[job_id][1] for job_id in sorted(lagging)}
 
     def _release_node(self, node: str) -> None:
         for pin in [pin for pin in self._state.pins if pin.node == node]:
