@@ -25,7 +25,7 @@ from ..plugin_utils.plan.schedule import Schedule
 from ..plugin_utils.resources import tracking
 from ..plugin_utils.shipping import subjects
 from ..plugin_utils.shipping.action import SendsBundle
-from ..plugin_utils.steps import consents, hints
+from ..plugin_utils.steps import consents
 from ..plugin_utils.steps.context import Data, Run
 from ..plugin_utils.steps.model import Call, Step
 
@@ -149,7 +149,7 @@ class ActionModule(RecordsSteps):
             facts = answer.pop("ansible_facts", None)
             answer.pop("ansible_stats", None)
             return {**answer, "ansible_facts": host_facts.select(facts)} if module == host_facts.MODULE else answer
-        return hints.with_variables(step.module, call.arguments, answer)
+        return answer
 
     def _with_defaults(self, module: str, arguments: dict[str, Any]) -> dict[str, Any]:
         """The keyword module_defaults, as Ansible's own action C(package) applies it."""

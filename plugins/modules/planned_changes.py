@@ -282,7 +282,7 @@ class _Module(Module):
     def masked_spec(self) -> dict[str, Any]:
         modules = batch.spec(self.used)
         for name in self.used & operations.PLACES.keys():
-            modules["options"][name] = {"type": "dict", "options": operations.named(name).arguments}
+            modules["options"][name] = {"type": "dict", "options": operations.named(name).spec}
         steps = {"type": "list", "options": {**STEP, "modules": modules}}
         return {**self.argument_spec, "steps": steps, "tracking": batch.MASKED_TRACKING}
 
@@ -410,7 +410,7 @@ def _texts(failures: list[errors.ProxmoxError]) -> list[str]:
 def _on_node(module: _Module, name: str, options: Mapping[str, Any], *, reboots: bool) -> Iterator[Line]:
     operation, options = operations.named(name), dict(options)
     with variables.of_call(options):
-        view = View(module, batch.checked(name, options, operation.arguments))
+        view = View(module, batch.checked(name, options, operation.spec))
         view.pending = []
         result = operation.converge(view)
     module.mismatches += result.get("mismatches", ())

@@ -13,7 +13,6 @@ from ansible.executor import module_common
 from ansible.inventory.host import Host
 from ansible.inventory.manager import InventoryManager
 from ansible.module_utils import secrets as registry
-from ansible.module_utils._internal import _messages
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.playbook.block import Block
@@ -25,7 +24,6 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.vault imp
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.history.steps import has_rescue
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.facts import PreviewedFacts
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.vaults import vaulted_variables
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import hints
 
 MODULE = """
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.secrecy.masking import Module
@@ -193,12 +191,6 @@ def test_controller_gets_no_word_to_mask_everywhere():
     result = json.loads(done.stdout)
     assert (result["name"], "chat" in result["url"]) == ("alerts-chat", False)
     assert result["_ansible_new_secrets"] == ["7f3a-91bc-44de"]
-
-
-def test_the_text_of_a_warning_object_is_reworded():
-    warning = _messages.WarningSummary(event=_messages.Event(msg="set pve_guest_allow_remove: ['a']"))
-    answer = hints.with_variables("bmc", {}, {"warnings": [warning]})
-    assert answer == {"warnings": ["add to pve_guest_allow_remove: ['a']"]}
 
 
 def test_a_secret_of_one_test_does_not_reach_the_next():

@@ -50,12 +50,7 @@ def test_phase_that_lists_its_variables_leaves_none_out(phase):
         *ROLES.glob(f"{role}/tasks/*.yml"),
         *ROLES.parent.glob("playbooks/*.yml"),
     ]
-    named = {
-        word
-        for file in files
-        if file.name not in ("hints.py", "consents.py")
-        for word in re.findall(r"\w+", file.read_text())
-    }
+    named = {word for file in files if file.name != "consents.py" for word in re.findall(r"\w+", file.read_text())}
     named |= {f"{role}_{word}" for word in re.findall(r'"(\w+)"', own)}
     for file in utils.glob("*/phases/*.py"):
         named |= list_filled(file)

@@ -34,7 +34,6 @@ class Operation(ABC):
 
     module: ClassVar[str] = ""
     options: ClassVar[type | None] = None
-    arguments: ClassVar[Mapping[str, Any]] = {}
     relations: ClassVar[Mapping[str, Any]] = {}
     connection: ClassVar[Mapping[str, Any]] = {}
     planned: ClassVar[bool] = False
@@ -45,9 +44,9 @@ class Operation(ABC):
     examples: ClassVar[str]
     returns: ClassVar[str]
 
-    def __init_subclass__(cls) -> None:
-        if cls.options:
-            cls.arguments = spec_of(cls.options)
+    @property
+    def spec(self) -> dict[str, Any]:
+        return spec_of(self.options) if self.options else {}
 
     @abstractmethod
     def converge(self, module: AnsibleModule) -> Result:
@@ -55,11 +54,11 @@ class Operation(ABC):
 
     @property
     def has_secrets(self) -> bool:
-        spec = {**self.arguments, **self.connection}
+        spec = {**self.spec, **self.connection}
         return masking.has_secrets(spec) or masking.has_urls(spec)
 
     def module_options(self) -> dict[str, Any]:
-        return {"argument_spec": {**self.arguments, **self.connection}, "supports_check_mode": True, **self.relations}
+        return {"argument_spec": {**self.spec, **self.connection}, "supports_check_mode": True, **self.relations}
 
     def make_module(self) -> AnsibleModule:
         options = self.module_options()

@@ -11,7 +11,6 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.health.table imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.storage.modules.node_storage import NodeStorage
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.phases import verify_disks
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import hints
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.storage.phases import storage
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import Team
 
@@ -68,7 +67,6 @@ def test_comparison_returns_what_its_modules_have_found(tmp_path, monkeypatch):
     monkeypatch.setattr(NodeStorage, "converge", lambda _own, _module: {"changed": False, **FOUND})
     (call,) = verify_disks.ask(host(**LOCAL, ansible_play_hosts=["pve1"]), ["pve1"])
     result = Team(tmp_path, monkeypatch).run_module(planned_changes, **call.arguments)
-    result = hints.with_variables("planned_changes", call.arguments, result)
     assert (result["planned"], result["mismatches"]) == ([], FOUND["mismatches"])
 
 

@@ -17,7 +17,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.changes import Present, Wanted
 from ansible_collections.baremetal.proxmox.plugins.module_utils.definitions.plan import Planner
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.values import SPECS
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import consents, hints
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps import consents
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.steps.model import Call
 
 PLUGINS = Path(__file__).parents[4] / "plugins"
@@ -63,9 +63,8 @@ def test_comparison_of_an_operation_leaves_the_variables_of_the_resources():
 
 @pytest.mark.slow
 def test_no_hint_is_left_with_a_switch_of_a_module(texts):
-    reworded = hints.with_variables("any", {}, {"msg": texts})["msg"]
     # allow_move is a key of a pool, and no step rolls a guest back. Only a task is told of allow_last.
-    assert set(re.findall(r"\b[Ss]et (allow_\w+)", reworded)) <= {
+    assert set(re.findall(r"\b[Ss]et (allow_\w+)", texts)) <= {
         "allow_remove",
         "allow_move",
         "allow_rollback",
@@ -77,6 +76,6 @@ def test_each_variable_of_a_consent_exists():
     assert set(consents.VARIABLES.values()) - SPECS.options.keys() == set()
 
 
-def test_changes_keep_their_words():
-    answer = {"planned": [{"id": "a.b", "kind": "change", "change": "set allow_lockout"}]}
-    assert hints.with_variables("planned_changes", {"steps": []}, answer) == answer
+@pytest.mark.slow
+def test_no_hint_overwrites_a_list_of_consents(texts):
+    assert re.findall(r"\bset (?:pve|pbs)_\w+: \[(?!\])", texts) == []
