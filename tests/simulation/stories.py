@@ -363,7 +363,7 @@ class Story:
         if last in ("apply", "approve") and needs_backups and self.random.random() < 0.6:
             return "night"
         if self.events[-1].get("faults") and self.last_run.outcome.code != 0 and self.random.random() < 0.6:
-            return last
+            return f"mistake:{self.events[-1]['name']}" if last == "mistake" else last
         is_settled = world.is_whole and not (is_edited or self.list_drained() or self.list_recovered())
         if is_settled and last != "plan" and self.random.random() < self.layout.get("situations", 0):
             self._agenda = next(self._situations)

@@ -13,6 +13,13 @@ def _find_preview(story, run):
     return preview if is_previewed and run.is_calm and preview.extra == run.extra else None
 
 
+def _has_named_those_that_stay_down(preview, run):
+    """A recovery "fails at its end if a guest stays down". The preview has to have each of its reasons, word for word."""
+    reasons = " ".join(run.outcome.errors).partition(". Correct that and run again")[0].split("; ")
+    shown = " ".join(preview.outcome.readable.split())
+    return all("stays down on" in reason and reason in shown for reason in reasons)
+
+
 @invariant
 def previews_come_true(story, run):
     """docs/placement.md: check mode makes the same checks. docs/recovery.md: "The preview has a line for each guest"."""
@@ -23,7 +30,8 @@ def previews_come_true(story, run):
     if (preview.outcome.code != 0 or is_warned) and run.outcome.code == 0:
         yield f"succeeds although its preview has refused: {preview.outcome.errors}"
     # operations_check_first judges the errors of Proxmox
-    if preview.outcome.code == 0 and run.outcome.code != 0 and not (is_warned or run.incidents.rejected):
+    is_foretold = is_warned or _has_named_those_that_stay_down(preview, run)
+    if preview.outcome.code == 0 and run.outcome.code != 0 and not (is_foretold or run.incidents.rejected):
         yield f"fails although its preview has succeeded: {run.outcome.errors}"
     if preview.outcome.code != 0 or run.outcome.code != 0:
         return

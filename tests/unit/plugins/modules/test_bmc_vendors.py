@@ -238,4 +238,4 @@ def test_an_impossible_boot_is_refused_with_the_power_on(bmc):
 )
 def test_ipmi_is_named_without_redfish(bmc, fixed):
     bmc.fixed = fixed
-    assert "pve_install_bmc_protocol: ipmi" in bmc.run(power="on")["msg"]
+    assert "set protocol: ipmi" in bmc.run(power="on")["msg"]

@@ -434,8 +434,8 @@ def test_before_proxmox_is_there(monkeypatch: Any, files: Files) -> None:
 
 def test_documentation_and_arguments_agree() -> None:
     documented = yaml.safe_load(certificate.DOCUMENTATION)["options"]
-    assert documented.keys() == {name for name in Certificate.arguments if not name.startswith(("api_", "validate_"))}
-    assert Certificate.arguments["key"]["no_log"]
+    assert documented.keys() == {name for name in Certificate().spec if not name.startswith(("api_", "validate_"))}
+    assert Certificate().spec["key"]["no_log"]
 
 
 @pytest.fixture

@@ -166,11 +166,11 @@ def test_nodes_that_are_not_wanted_are_told(world: World, monkeypatch: pytest.Mo
 def test_a_peer_takes_everything_that_cluster_join_info_returns(world: World) -> None:
     world.join()
     returned = {*cluster_peer.join_info(world.machine, []), "ticket"}
-    assert returned <= set(Cluster.arguments["peer"]["options"])
+    assert returned <= set(Cluster().spec["peer"]["options"])
 
 
 def test_secrets_are_marked() -> None:
-    options = Cluster.arguments["peer"]["options"]
+    options = Cluster().spec["peer"]["options"]
     assert {name for name, option in options.items() if option.get("no_log")} == {
         "ticket",
         "password",
@@ -180,8 +180,8 @@ def test_secrets_are_marked() -> None:
 
 def test_documentation_and_arguments_agree() -> None:
     documented = yaml.safe_load(cluster.DOCUMENTATION)["options"]
-    assert set(documented) == set(Cluster.arguments)
-    assert set(documented["peer"]["suboptions"]) == set(Cluster.arguments["peer"]["options"])
+    assert set(documented) == set(Cluster().spec)
+    assert set(documented["peer"]["suboptions"]) == set(Cluster().spec["peer"]["options"])
     assert len(inspect.getsource(cluster).splitlines()) < 500
 
 

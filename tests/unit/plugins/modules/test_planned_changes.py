@@ -99,7 +99,7 @@ def test_a_problem_names_the_kind_of_its_item(api, monkeypatch):
     def refuse(_module):
         raise planned_changes.errors.InputError("config[scratch]: not mounted")
 
-    operation = SimpleNamespace(arguments={}, api=False, converge=refuse)
+    operation = SimpleNamespace(spec={}, api=False, converge=refuse)
     monkeypatch.setattr(planned_changes.operations, "named", lambda _name: operation)
     step = {"step": "storage", "modules": {"node_storage": {}}}
     assert planned(api, monkeypatch, step) == [("storage", "problem", "storage[scratch]: not mounted")]
