@@ -18,7 +18,6 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from ..core import errors
 from ..core.errors import NotInstalled, ProxmoxError
 from ..machine.machine import require_root
 from . import conf
@@ -236,14 +235,6 @@ def _parsed(output: bytes, *, plain: bool) -> Any:
         return json.loads(text)
     except ValueError:
         return text.strip()
-
-
-def run(
-    module: AnsibleModule,
-    connect: Callable[[AnsibleModule], Ceph | None],
-    work: Callable[[AnsibleModule, Ceph | None], dict[str, Any]],
-) -> None:
-    errors.run(module, lambda module: asking(module, connect, work))
 
 
 def asking(

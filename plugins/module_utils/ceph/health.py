@@ -34,9 +34,6 @@ _ADVISORY = frozenset(
     }
 )
 
-# choices of the option require of ceph_health
-REQUIREMENTS = ("mons_quorum", "mgr_active", "osds_up", "pgs_clean", "mds_active")
-
 
 class CephWait:
     """Waits that share one deadline. That Ceph does not answer is a state, too."""
@@ -105,7 +102,7 @@ class CephWait:
                 warn(f"Ceph reports {one['check']}: {one['summary']}. The run continues. See 'ceph health detail'.")
 
     def require(self, name: str) -> None:
-        """One of REQUIREMENTS."""
+        """One of the choices of C(HealthOptions.require)."""
         {
             "mons_quorum": self.quorum,
             "mgr_active": self.manager,

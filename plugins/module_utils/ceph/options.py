@@ -154,3 +154,21 @@ class QuorumOptions:
 class StorageKeyOptions:
     storages: list[str]
     """IDs of RBD and CephFS storages without C(monhost), whose Ceph user is C(admin)."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class HealthOptions:
+    accept: list[str] = option([])
+    """Health checks that do not matter, such as V(OSDMAP_FLAGS) while V(noout) is set."""
+    require: list[Literal["mons_quorum", "mgr_active", "osds_up", "pgs_clean", "mds_active"]] = option([])
+    """Further conditions, whatever O(accept) says.
+
+    V(mons_quorum) requires all monitors in quorum, V(mgr_active) an active manager, V(osds_up) all OSDs up and in,
+    V(pgs_clean) all placement groups active and clean, and V(mds_active) all active metadata servers of each file system."""
+    until: Literal["healthy", "available"] = option("healthy", added="0.7.0")
+    """V(healthy) waits for all health checks that O(accept) does not list.
+
+    V(available) only waits until all placement groups are active, and the file systems are up. Other health checks cause a
+    warning, for example while Ceph recovers. O(accept) still applies, so V(PG_AVAILABILITY) skips the placement groups."""
+    timeout: int = 300
+    """Time limit in seconds. With V(0), the module checks once."""

@@ -155,3 +155,12 @@ class LoginOptions:
     """Public key that may log in as root until the next call, and for an hour at most."""
     revoke: list[str] = option([])
     """Public keys of nodes to remove. A line stays if it has options, or if its comment is not C(root@HOST)."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class JoinInfoOptions:
+    joining: list[str] = option([])
+    """Host names of the nodes that will join.
+
+    If the cluster lists one of them as offline, its join was interrupted. The result then includes
+    RV(join.corosync_authkey), with which M(baremetal.proxmox.cluster) completes the join, even without quorum."""

@@ -49,3 +49,12 @@ class Namespace:
 class CleanupOptions:
     namespaces: list[Namespace]
     """Where to look."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class BackupListOptions:
+    namespaces: list[Namespace]
+    """Where to look."""
+    future: bool = option(False, added="0.3.0")
+    """In place of C(backups), return as C(future) the groups of all types whose latest backup is dated in the future. This
+    includes the namespaces below."""

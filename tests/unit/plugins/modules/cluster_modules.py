@@ -12,11 +12,13 @@ from typing import Any
 
 from ansible.module_utils import basic
 from ansible.module_utils.testing import patch_module_args
-from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.modules import cluster as operation
-from ansible_collections.baremetal.proxmox.plugins.modules import cluster
+from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.modules import cluster, cluster_join_info
 from known_secrets import as_registered
 
 from ..module_utils.cluster.world import World
+
+# The files behind generated modules
+OPERATIONS = {"cluster": cluster, "cluster_join_info": cluster_join_info}
 
 
 class Left(BaseException):
@@ -42,7 +44,7 @@ def run(
     monkeypatch.setattr(basic.AnsibleModule, "exit_json", leave(False))
     monkeypatch.setattr(basic.AnsibleModule, "fail_json", leave(True))
     monkeypatch.setattr(basic.AnsibleModule, "warn", lambda _self, text: warnings.append(text))
-    monkeypatch.setattr(operation if module is cluster else module, "Machine", lambda: world.machine)
+    monkeypatch.setattr(OPERATIONS.get(module.__name__.rpartition(".")[2], module), "Machine", lambda: world.machine)
     monkeypatch.setattr(os, "geteuid", lambda: uid)
     try:
         with patch_module_args({**arguments, "_ansible_check_mode": check}):

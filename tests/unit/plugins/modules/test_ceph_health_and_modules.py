@@ -8,8 +8,8 @@ import os
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_health import CephHealth
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mgr_module import CephMgrModule
-from ansible_collections.baremetal.proxmox.plugins.modules import ceph_health
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph, Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.test_health import health, status
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
@@ -31,8 +31,7 @@ def run(
     check: bool = False,
 ) -> dict[str, Any]:
     given = {**(arguments or {}), "_ansible_check_mode": check}
-    start = module.run if module is ceph_health else lambda connect: module(connect).run()
-    return run_module(monkeypatch, lambda _connect: start(lambda _module: ceph), given)
+    return run_module(monkeypatch, lambda _connect: module(lambda _module: ceph).run(), given)
 
 
 # ceph_health
@@ -40,23 +39,23 @@ def run(
 
 def test_a_healthy_ceph(monkeypatch: Any) -> None:
     ceph = FakeCeph({"health detail=detail": health()})
-    result = run(monkeypatch, ceph_health, ceph)
+    result = run(monkeypatch, CephHealth, ceph)
     assert (result["changed"], result["health"]) == (False, {"status": "HEALTH_OK", "checks": []})
     assert ceph.closed
 
 
 def test_what_is_accepted_is_told_all_the_same(monkeypatch: Any) -> None:
     ceph = FakeCeph({"health detail=detail": health("OSDMAP_FLAGS"), "status": status()})
-    result = run(monkeypatch, ceph_health, ceph, {"accept": ["OSDMAP_FLAGS"], "require": ["pgs_clean"]})
+    result = run(monkeypatch, CephHealth, ceph, {"accept": ["OSDMAP_FLAGS"], "require": ["pgs_clean"]})
     assert [one["check"] for one in result["health"]["checks"]] == ["OSDMAP_FLAGS"]
     assert ceph.calls == ["status", "health detail=detail", "health detail=detail"]
 
 
 def test_an_unhealthy_ceph(monkeypatch: Any) -> None:
     ceph = FakeCeph({"health detail=detail": health("A", "B")})
-    result = run(monkeypatch, ceph_health, ceph, {"timeout": 0, "accept": ["B"]})
+    result = run(monkeypatch, CephHealth, ceph, {"timeout": 0, "accept": ["B"]})
     assert result["msg"] == "waited 0 s for HEALTH_OK, or only B; last seen: A: about A"
-    assert run(monkeypatch, ceph_health, ceph, check=True)["warnings"] == [
+    assert run(monkeypatch, CephHealth, ceph, check=True)["warnings"] == [
         "Ceph: a run would wait for HEALTH_OK, found A: about A; B: about B."
     ]
 
@@ -64,7 +63,7 @@ def test_an_unhealthy_ceph(monkeypatch: Any) -> None:
 def test_available_data_is_enough_while_ceph_recovers(monkeypatch: Any) -> None:
     states = status(("active+recovery_wait+degraded", 8))
     ceph = FakeCeph({"health detail=detail": health("PG_DEGRADED", "OSDMAP_FLAGS"), "status": states})
-    (warning,) = run(monkeypatch, ceph_health, ceph, {"until": "available", "timeout": 0})["warnings"]
+    (warning,) = run(monkeypatch, CephHealth, ceph, {"until": "available", "timeout": 0})["warnings"]
     assert warning.startswith("Ceph is still recovering") and "OSDMAP_FLAGS" in warning
 
 
@@ -78,13 +77,13 @@ def test_available_data_is_enough_while_ceph_recovers(monkeypatch: Any) -> None:
 )
 def test_unavailable_data_is_awaited(monkeypatch: Any, state: str, check: str, accept: list[str], seen: str) -> None:
     ceph = FakeCeph({"health detail=detail": health(check), "status": status((state, 8))})
-    result = run(monkeypatch, ceph_health, ceph, {"until": "available", "timeout": 0, "accept": accept})
+    result = run(monkeypatch, CephHealth, ceph, {"until": "available", "timeout": 0, "accept": accept})
     assert result.get("msg", "").partition("last seen: ")[2] == seen
 
 
 def test_no_ceph_to_look_at(monkeypatch: Any) -> None:
-    assert run(monkeypatch, ceph_health, None)["failed"] is True
-    result = run(monkeypatch, ceph_health, None, check=True)
+    assert run(monkeypatch, CephHealth, None)["failed"] is True
+    result = run(monkeypatch, CephHealth, None, check=True)
     assert (result["health"], len(result["warnings"])) == (None, 1)
 
 

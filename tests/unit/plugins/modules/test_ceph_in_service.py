@@ -11,12 +11,12 @@ import time
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules import ceph_mgr_module
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_health import CephHealth
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mgr_module import CephMgrModule
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_mon import CephMon
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Maintenance, Record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.modules import ceph_health
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.layout import Daemons
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import World, quorum
@@ -91,7 +91,7 @@ def test_the_manager_is_not_restarted(tmp_path, monkeypatch):
 @pytest.mark.parametrize("name", ["AUTH_INSECURE_SERVICE_KEY_TYPE", "AUTH_INSECURE_KEYS_ALLOWED"])
 def test_insecure_keys_are_reported_and_stop_nothing(monkeypatch, name):
     health = {"status": "HEALTH_ERR", "checks": {name: {"severity": "HEALTH_ERR", "summary": {"message": "old"}}}}
-    result = managers.run(monkeypatch, ceph_health, FakeCeph({"health detail=detail": health}), {"timeout": 0})
+    result = managers.run(monkeypatch, CephHealth, FakeCeph({"health detail=detail": health}), {"timeout": 0})
     assert not result["failed"]
     assert f"{name}. No key was rotated: see pve-cephx-rotate-service-keys" in result["warnings"][0]
     ceph = cephs.healthy(health={"checks": [cephs.check(name), cephs.check("AUTH_BAD_CAPS")]})

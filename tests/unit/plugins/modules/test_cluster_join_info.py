@@ -7,6 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.modules import cluster_join_info as operation
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster_join_info
 
 from ..module_utils.cluster.world import FINGERPRINT, KEY, World, conf, encoded, sha
@@ -15,7 +16,7 @@ from .cluster_modules import run
 
 @pytest.fixture
 def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
-    monkeypatch.setattr(cluster_join_info, "local_ticket", lambda: ("PVE:root@pam:X", "csrf"))
+    monkeypatch.setattr(operation, "local_ticket", lambda: ("PVE:root@pam:X", "csrf"))
     return World(tmp_path / "root", monkeypatch)
 
 
@@ -54,7 +55,7 @@ def test_a_node_alone_is_an_error(world: World, monkeypatch: pytest.MonkeyPatch)
 
 
 def test_check_mode_makes_no_ticket(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(cluster_join_info, "local_ticket", lambda: pytest.fail("a ticket was made"))
+    monkeypatch.setattr(operation, "local_ticket", lambda: pytest.fail("a ticket was made"))
     alone = run(monkeypatch, cluster_join_info, world, {}, check=True)
     assert alone["join"] == {"name": None, "address": None, "fingerprint": None, "ticket": None, "node": "pve2"}
     world.join()

@@ -10,7 +10,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.modules import pbs_backup_info
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.modules.pbs_backup_info import PbsBackupInfo
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups import storages as backups
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.survivors import Survivors
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.health.phases import verify
@@ -92,7 +92,7 @@ def test_server_finds_forged_file_backups(tmp_path, monkeypatch):
         lay.snapshots(stores.lookup("store1"), "host", "data", [int(time.time()) + ahead], ns=ns)
 
     def start(_connect):
-        pbs_backup_info.run(lambda _module: FakeClient(server, product=BACKUP_SERVER))
+        PbsBackupInfo(lambda _module: FakeClient(server, product=BACKUP_SERVER)).run()
 
     arguments = {"namespaces": [{"store": "store1", "ns": "rack"}], "future": True}
     (found,) = run_module(monkeypatch, start, arguments, transport=server)["namespaces"]

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.modules import pbs_backup_info
+from ansible_collections.baremetal.proxmox.plugins.module_utils.pbs.modules.pbs_backup_info import PbsBackupInfo
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
 PATH = "/admin/datastore/store1/snapshots"
@@ -19,7 +19,9 @@ def snapshot(kind, name, time, **more):
 
 
 def run(monkeypatch, namespaces, calls, **options):
-    return run_module(monkeypatch, pbs_backup_info.run, {"namespaces": namespaces}, calls, **options)
+    return run_module(
+        monkeypatch, lambda connect: PbsBackupInfo(connect).run(), {"namespaces": namespaces}, calls, **options
+    )
 
 
 def test_only_finished_backups_of_guests(monkeypatch):

@@ -11,6 +11,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import heal
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.health import CephWait
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.info import settled_health
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.modules.ceph_health import CephHealth
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Timeout
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph, Then
@@ -137,7 +138,7 @@ def test_requirements() -> None:
         "fs dump": {"filesystems": []},
     }
     wait, _clock = waiting(answers)
-    for name in ceph_health.REQUIREMENTS:
+    for name in CephHealth().spec["require"]["choices"]:
         wait.require(name)
     assert isinstance(wait.ceph, FakeCeph) and sorted(wait.ceph.calls) == sorted(answers)
 
