@@ -10,7 +10,6 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from .errors import Refused
 from .findings import expected
 from .parsers import matching
 
@@ -62,9 +61,3 @@ def read_storage_mapping(given: Mapping[Any, Any]) -> dict[str, str]:
 def has_dot_segment(name: str) -> bool:
     """Whether a name leads somewhere else once it is part of a path or a URL."""
     return not {".", ".."}.isdisjoint(name.split("/"))
-
-
-def require(option: str, name: str | None, pattern: re.Pattern[str] | str, meaning: str) -> None:
-    """Refuses a malformed name before it becomes part of a path or a command."""
-    if name is None or not re.fullmatch(pattern, name):
-        raise Refused([expected(meaning, name).finding.inside(option)])

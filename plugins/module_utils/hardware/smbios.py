@@ -26,17 +26,12 @@ UNKNOWN_WIDTH = (0, 0xFFFF)
 class Structure:
     kind: int
     data: bytes
-    strings: list[str]
 
     def byte(self, offset: int) -> int:
         return self.data[offset] if offset < len(self.data) else 0
 
     def word(self, offset: int, size: int = 2) -> int:
         return int.from_bytes(self.data[offset : offset + size], "little")
-
-    def string(self, offset: int) -> str | None:
-        index = self.byte(offset)
-        return sysfs.meaningful(self.strings[index - 1]) if 0 < index <= len(self.strings) else None
 
 
 def parse_tables(raw: bytes) -> Iterator[Structure]:
@@ -47,10 +42,7 @@ def parse_tables(raw: bytes) -> Iterator[Structure]:
         end = raw.find(b"\0\0", position + length)
         if length < 4 or end < 0:
             return
-        texts = raw[position + length : end].split(b"\0")
-        yield Structure(
-            kind, raw[position : position + length], [text.decode(errors="replace") for text in texts if text]
-        )
+        yield Structure(kind, raw[position : position + length])
         position = end + 2
         if kind == END:
             return

@@ -8,9 +8,8 @@ from __future__ import annotations
 
 import re
 import ssl
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Any
 
 from ..core.errors import InputError
 from .certificates import fingerprint, parse_names
@@ -52,15 +51,14 @@ def blocks(text: str, label: str) -> list[str]:
     return [block for name, block in found if name.endswith(label)]
 
 
-def read_pair(certificate: str, key: str, now: float, run: Callable[..., Any] | None = None) -> KeyPair:
+def read_pair(certificate: str, key: str, now: float) -> KeyPair:
     """Raises InputError unless they match and are valid now. The key is never part of the error."""
-    run = run or Cli().run
     if blocks(certificate, "PRIVATE KEY"):
         raise _refusal("certificate", "contains a private key", "Put it in key only.")
-    chain = [_read_certificate(block, number, run) for number, block in enumerate(blocks(certificate, "CERTIFICATE"))]
+    chain = [_read_certificate(block, number) for number, block in enumerate(blocks(certificate, "CERTIFICATE"))]
     if not chain:
         raise _refusal("certificate", "expected PEM certificates (-----BEGIN CERTIFICATE-----), found none")
-    secret, public = _read_key(key, run)
+    secret, public = _read_key(key)
     _check_match(chain, public)
     first = chain[0]
     if first.notafter <= now:
@@ -70,8 +68,8 @@ def read_pair(certificate: str, key: str, now: float, run: Callable[..., Any] | 
     return KeyPair(tuple(chain), secret)
 
 
-def _read_certificate(block: str, number: int, run: Callable[..., Any]) -> Certificate:
-    done = run(OPENSSL_X509, secret=f"{block}\n")
+def _read_certificate(block: str, number: int) -> Certificate:
+    done = Cli().run(OPENSSL_X509, secret=f"{block}\n")
     known = dict(re.findall(r"^(subject|issuer|notBefore|notAfter)=(.*)$", done.stdout, re.MULTILINE))
     public, digest = _PUBLIC.search(done.stdout), None
     if done.rc == 0 and public and len(known) == 4:
@@ -90,7 +88,7 @@ def _read_certificate(block: str, number: int, run: Callable[..., Any]) -> Certi
     )
 
 
-def _read_key(text: str, run: Callable[..., Any]) -> tuple[str, str]:
+def _read_key(text: str) -> tuple[str, str]:
     """(the block with the private key, its public key)."""
     found = blocks(text, "PRIVATE KEY")
     if len(found) != 1:
@@ -98,7 +96,7 @@ def _read_key(text: str, run: Callable[..., Any]) -> tuple[str, str]:
     if "ENCRYPTED" in found[0]:
         hint = "pveproxy cannot ask for it. Remove it with 'openssl pkey', and store the key in a vault."
         raise _refusal("key", "has a passphrase", hint)
-    done = run(OPENSSL_PKEY, secret=f"{found[0]}\n")
+    done = Cli().run(OPENSSL_PKEY, secret=f"{found[0]}\n")
     public = _PUBLIC.search(done.stdout)
     if done.rc or public is None:
         raise _refusal("key", "openssl cannot read the private key")

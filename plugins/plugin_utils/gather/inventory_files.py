@@ -177,10 +177,6 @@ class Draft:
         return made
 
 
-def files(groups: Mapping[str, Sequence[Machine]]) -> dict[str, str]:
-    return Draft(groups).files()
-
-
 def unexpected(found: Mapping[str, Any]) -> list[str]:
     """Reported variables that do not belong in an inventory."""
     return sorted(

@@ -86,7 +86,6 @@ class Inventory:
 
     pattern: str
     hosts: dict[str, Host]
-    skipped: frozenset[str] = frozenset()
     servers: dict[str, Host] = field(default_factory=dict)
     everyone: frozenset[str] = frozenset()
     # the group pbs: other hosts may only have such variables through the group all

@@ -33,7 +33,7 @@ class GuestPlan:
 
     C(wanted): its item. C(before): the C(existing) guest, or what a new copy inherits. C(to_set): the options that the run
     writes. C(changed): their names, and those of the options that it unsets.
-    C(first_storages): where the call that clones puts the volumes. C(rewrites_password): C(update_password) is V(always).
+    C(first_storages): where the call that clones puts the volumes.
     C(may_wait): a running guest may only get some of the change with a restart.
     """
 
@@ -50,7 +50,6 @@ class GuestPlan:
     source: CloneSource | None = None
     first_storages: tuple[str, ...] = ()
     written: Written = field(default_factory=Written)
-    rewrites_password: bool = False
     may_wait: bool = False
 
     @property

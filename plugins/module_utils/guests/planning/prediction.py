@@ -191,5 +191,4 @@ def _complete_plan(request: GuestRequest, plan: GuestPlan, item: Wanted, before:
         before=parse_options(before),
         after=parse_options(after),
         written=request.get_written(item.key, wanted),
-        rewrites_password=item.always,
     )

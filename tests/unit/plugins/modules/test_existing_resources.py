@@ -31,7 +31,7 @@ def adopted(files: dict[str, str], release: str, root: Path, monkeypatch: pytest
     machines = [inventory_files.Machine(name, found if name == "pve1" else nothing) for name in NODES]
     for number, machine in enumerate(machines, 11):
         machine.connection = {"ansible_host": f"192.0.2.{number}"}
-    for name, text in inventory_files.files({"pve": machines}).items():
+    for name, text in inventory_files.Draft({"pve": machines}).files().items():
         (root / "inventory" / name).parent.mkdir(parents=True, exist_ok=True)
         (root / "inventory" / name).write_text(text)
     assert judge(root / "inventory", arguments=["--skip-tags=cluster"]).errors == []

@@ -125,7 +125,7 @@ def written(found: dict[str, Any], directory: Path, name: str = "pve1") -> dict[
     nothing = {**found, "name": {}, "host": {}, "cluster": {}, "secrets": [], "notes": []}
     first, second = (files.Machine(one, what) for one, what in ((name, found), ("pve2", nothing)))
     first.connection, second.connection = {"ansible_host": "192.0.2.11"}, {"ansible_host": "192.0.2.12"}
-    made = files.files({"pve": [first, second]})
+    made = files.Draft({"pve": [first, second]}).files()
     for path, text in made.items():
         (directory / path).parent.mkdir(parents=True, exist_ok=True)
         (directory / path).write_text(text)
@@ -300,7 +300,7 @@ def test_ceph(tmp_path: Path, monkeypatch: Any) -> None:
     ]
     assert found.secrets == []
     # with names of the inventory
-    made = files.files(
+    made = files.Draft(
         {
             "pve": [
                 files.Machine(
@@ -317,7 +317,7 @@ def test_ceph(tmp_path: Path, monkeypatch: Any) -> None:
                 for name in ("pve1", "pve2")
             ]
         }
-    )
+    ).files()
     text = made["group_vars/pve/ceph.yml"]
     assert "pve_ceph_mons:\n  - pve1.example.org\n  - pve2.example.org\n" in text
     assert "# Not included: pve_ceph_mons: pve3 is not a host of this inventory\n" in text

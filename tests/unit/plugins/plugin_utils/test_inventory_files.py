@@ -30,14 +30,14 @@ def read(text: str) -> Any:
 
 def test_what_is_the_same_everywhere_is_said_once() -> None:
     own = {"pve_network_interfaces": [{"name": "eno1"}]}
-    made = files.files(
+    made = files.Draft(
         {
             "pve": [
                 machine("pve1", host={"pve_host_timezone": "Etc/UTC", "pve_host_swappiness": 10, **own}),
                 machine("pve2", host={"pve_host_timezone": "Etc/UTC", **own}),
             ]
         }
-    )
+    ).files()
     assert read(made["group_vars/pve/host.yml"]) == {"pve_host_timezone": "Etc/UTC"}
     assert read(made["host_vars/pve1.yml"]) == {"pve_host_swappiness": 10, **own}
     assert read(made["host_vars/pve2.yml"]) == own
@@ -58,7 +58,7 @@ def test_the_name_where_the_inventory_has_another(
     about: dict[str, Any], connection: dict[str, Any], variables: dict[str, Any]
 ) -> None:
     found = {"hostname": "pve1", "domain": "example.org", "resolves_to": [], **about}
-    made = files.files({"pve": [machine("pve1.example.org", connection, name=found)]})
+    made = files.Draft({"pve": [machine("pve1.example.org", connection, name=found)]}).files()
     assert read(made.get("host_vars/pve1.example.org.yml", "{}")) == variables
 
 
@@ -73,7 +73,7 @@ def test_a_backup_server_beside_a_node_is_in_both_groups_and_asked_once() -> Non
     }
     both = machine("pve1", products=["pve", "pbs"], host={"pbs_server_remotes": [{"name": "far"}]}, secrets=[secret])
     alone = machine("pbs1", products=["pbs"], host={"pbs_server_remotes": [{"name": "far"}]}, secrets=[secret])
-    made = files.files({"pve": [both, machine("pve2")], "pbs": [both, alone]})
+    made = files.Draft({"pve": [both, machine("pve2")], "pbs": [both, alone]}).files()
     children = read(made["hosts.yml"])["all"]["children"]
     assert {name: list(group["hosts"]) for name, group in children.items()} == {
         "pve": ["pve1", "pve2"],
@@ -99,7 +99,7 @@ def test_names_in_the_vault_are_each_of_one_secret() -> None:
         }
         for index, one in enumerate(config)
     ]
-    made = files.files({"pve": [machine("pve1", cluster={"pve_storage_definitions": config}, secrets=secrets)]})
+    made = files.Draft({"pve": [machine("pve1", cluster={"pve_storage_definitions": config}, secrets=secrets)]}).files()
     text = made["group_vars/pve/storage.yml"]
     assert "vault_storage_a_b_password |" in text
     assert "vault_storage_a_b_password_2 |" in text
@@ -109,7 +109,7 @@ def test_passwords_of_connections_are_not_written_down() -> None:
     one = machine("pve1", {"ansible_host": "192.0.2.11", "ansible_user": "admin"})
     two = machine("pve2", {"ansible_host": "192.0.2.12", "ansible_user": "admin"})
     one.secret = two.secret = ["ansible_become_password"]
-    made = files.files({"pve": [one, two]})
+    made = files.Draft({"pve": [one, two]}).files()
     assert read(made["hosts.yml"])["all"]["vars"] == {
         "ansible_user": "admin",
         "ansible_become_password": "{{ vault_ansible_become_password }}",
@@ -145,7 +145,7 @@ TEXTS = [
 
 @pytest.mark.parametrize("text", TEXTS)
 def test_every_text_comes_back_as_it_was(text: str, tmp_path: Path) -> None:
-    made = files.files({"pve": [machine("pve1", cluster={"pve_datacenter_options": {"description": text}})]})
+    made = files.Draft({"pve": [machine("pve1", cluster={"pve_datacenter_options": {"description": text}})]}).files()
     path = tmp_path / "datacenter.yml"
     path.write_text(made["group_vars/pve/datacenter.yml"])
     loader = DataLoader()
@@ -155,6 +155,8 @@ def test_every_text_comes_back_as_it_was(text: str, tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(("old", "edited"), [("03:30", "23:30"), ("0000:81:00.0", "0000:01:00.0")])
 def test_a_text_stays_a_text_when_its_digits_are_edited(old: str, edited: str) -> None:
-    made = files.files({"pve": [machine("pve1", cluster={"pve_backup_jobs": [{"id": "nightly", "comment": old}]})]})
+    made = files.Draft(
+        {"pve": [machine("pve1", cluster={"pve_backup_jobs": [{"id": "nightly", "comment": old}]})]}
+    ).files()
     (text,) = (text for text in made.values() if old in text)
     assert read(text.replace(old, edited))["pve_backup_jobs"][0]["comment"] == edited

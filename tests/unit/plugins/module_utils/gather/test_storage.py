@@ -95,7 +95,9 @@ def test_result_validates_and_plans_nothing(tmp_path, monkeypatch):
         "notes": [],
     }
     assert inventory_files.unexpected(found) == []
-    made = inventory_files.files({"pve": [inventory_files.Machine("pve1", found, {"ansible_host": "192.0.2.11"})]})
+    made = inventory_files.Draft(
+        {"pve": [inventory_files.Machine("pve1", found, {"ansible_host": "192.0.2.11"})]}
+    ).files()
     for path, text in made.items():
         (tmp_path / path).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / path).write_text(text)
