@@ -125,6 +125,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructa
 
 from ..module_utils.api.client import CONNECTION_SPEC, Client, asking
 from ..module_utils.core.errors import InputError, ProxmoxError
+from ..module_utils.core.findings import first_of
 from ..plugin_utils.guests import discovery as guests
 
 # Seconds for one question about one guest. Proxmox VE gives up on a guest agent after 8.
@@ -134,8 +135,7 @@ SHOWN = 8
 
 
 def _some(names: Collection[Any]) -> str:
-    shown = ", ".join(map(str, sorted(names)[:SHOWN]))
-    return f"{shown} and {len(names) - SHOWN} more" if len(names) > SHOWN else shown
+    return first_of(sorted(names), SHOWN)
 
 
 class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):

@@ -15,7 +15,7 @@ from functools import partial
 from itertools import permutations
 
 from ..access.pools import Pool
-from ..core.findings import Finding, listed
+from ..core.findings import Finding, first_of, listed
 from ..definitions.resource import Item
 from ..resources.relations import losses
 from ..resources.relations.cluster_state import State
@@ -259,5 +259,4 @@ def _named(guests: Sequence[_Guest]) -> str:
     vmids = list(dict.fromkeys(guest.vmid for guest in guests))
     if None in vmids:
         return "the same guests"
-    more = f" and {len(vmids) - _MOST_NAMED} more" if len(vmids) > _MOST_NAMED else ""
-    return f"guest{'s' * (len(vmids) > 1)} {listed(vmids[:_MOST_NAMED])}{more}"
+    return f"guest{'s' * (len(vmids) > 1)} {first_of(vmids, _MOST_NAMED)}"

@@ -98,6 +98,13 @@ def listed(values: Iterable[Any]) -> str:
     return ", ".join(map(str, values))
 
 
+def first_of(values: Iterable[object], most: int, separator: str = ", ") -> str:
+    """List the first values, and say how many are left out."""
+    texts = [str(value) for value in values]
+    shown = separator.join(texts[:most])
+    return f"{shown} and {len(texts) - most} more" if len(texts) > most else shown
+
+
 def dotted(version: Iterable[int]) -> str:
     return ".".join(map(str, version))
 

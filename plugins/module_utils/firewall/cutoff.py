@@ -15,7 +15,7 @@ from ..api.connection import Api
 from ..ceph import conf as ceph_conf
 from ..core import variables
 from ..core.errors import ApiError, ConnectionLost
-from ..core.findings import Finding, listed
+from ..core.findings import Finding, first_of, listed
 from ..resources import attached
 from ..sdn.layout import Layout
 from ..sdn.staging import View
@@ -140,9 +140,7 @@ def _closed_both_ways(found: list[Gap], owners: dict[Network, str]) -> list[Gap]
 
 
 def _finding(need: Need, new: list[Gap], guests: list[str]) -> Finding:
-    who = listed(guests[:_NAMED])
-    if len(guests) > _NAMED:
-        who += f" and {len(guests) - _NAMED} more"
+    who = first_of(guests, _NAMED)
     nodes = listed(sorted({gap.node for gap in new}))
     rules = " and ".join(sorted({as_yaml(need, gap.packet.direction) for gap in new}))
     problem = f"{who} would be cut off, because the firewall of {nodes} would drop {need.feature}{new[0].blocker}"

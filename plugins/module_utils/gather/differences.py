@@ -25,6 +25,7 @@ from ..resources import postponing
 from ..view.cluster import ClusterView
 from ..view.ha import find_pinned_guest
 from . import additions, confidential
+from .guest_additions import compare_leaves
 from .resources import adoptable
 
 Keys = tuple[str, ...]
@@ -212,12 +213,5 @@ def _changed(planner: Planner, item: Wanted, present: Present) -> Iterator[Keys]
     for name in (*change.to_set, *change.to_unset):
         one = resource.field(name)
         if not (one.transient or one.once):
-            yield from _leaves((one.option,), change.to_set.get(name), found.get(one.option))
-
-
-def _leaves(path: Keys, wanted: object, found: object) -> Iterator[Keys]:
-    if isinstance(wanted, Mapping) and isinstance(found, Mapping):
-        for key in {**wanted, **found}:
-            yield from _leaves((*path, key), wanted.get(key), found.get(key))
-    elif wanted != found:
-        yield path
+            for path, _new, _old in compare_leaves((one.option,), change.to_set.get(name), found.get(one.option)):
+                yield path

@@ -73,7 +73,7 @@ class GuestComparison:
                 continue
             default = {} if one.option in (*devices, "smbios1") else one.default
             wanted, actual = (_get_or_default(side, one.option, default) for side in (expected, found))
-            for path, new, old in _compare_leaves((one.option,), wanted, actual):
+            for path, new, old in compare_leaves((one.option,), wanted, actual):
                 if self._is_difference(path, new, old, expected):
                     yield _widen_to_drive(path, found)
 
@@ -178,10 +178,10 @@ def _get_or_default(values: Item, option: str, default: object) -> object:
     return default if value is None else value
 
 
-def _compare_leaves(path: Keys, new: object, old: object) -> Iterator[tuple[Keys, object, object]]:
+def compare_leaves(path: Keys, new: object, old: object) -> Iterator[tuple[Keys, object, object]]:
     if isinstance(new, Mapping) and isinstance(old, Mapping):
         for key in {**new, **old}:
-            yield from _compare_leaves((*path, key), new.get(key), old.get(key))
+            yield from compare_leaves((*path, key), new.get(key), old.get(key))
     elif new != old:
         yield path, new, old
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..catalog.all import RESOURCES
+from ..core.findings import first_of
 from ..definitions.changes import Present, read_present
 from ..definitions.kinds import option_name
 from ..definitions.resource import Item, Resource
@@ -118,8 +119,7 @@ def _items(resource: Resource, present: Mapping[str, Present], found: Found, scr
         found.secrets += [_secret(resource, one, option, len(items)) for option in secrets]
         items.append(item)
     for reason, keys in others.items():
-        more = f" and {len(keys) - _MOST_NAMES} more" if keys[_MOST_NAMES:] else ""
-        found.notes.append(f"{resource.variable}: {', '.join(keys[:_MOST_NAMES])}{more}: {reason}")
+        found.notes.append(f"{resource.variable}: {first_of(keys, _MOST_NAMES)}: {reason}")
     return items
 
 

@@ -18,7 +18,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..api.client import CONNECTION_SPEC, Client, asking
 from ..api.connection import Api, failure_reason
 from ..core.errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
-from ..core.findings import Finding, listed
+from ..core.findings import Finding, first_of
 from ..core.grouping import Sentence, collecting
 from ..core.parsers import tidied
 from ..core.reader import require_reader
@@ -669,8 +669,7 @@ def version_of(client: Client) -> Version | None:
 
 def kept(resource: Resource, key: str, users: Sequence[object]) -> str:
     """Why C(overridden) does not remove an item that is not listed."""
-    more = f" and {len(users) - 3} more" if len(users) > 3 else ""
-    return f"{resource.name} '{key}' is not listed, but kept as long as it is used by {listed(users[:3])}{more}."
+    return f"{resource.name} '{key}' is not listed, but kept as long as it is used by {first_of(users, 3)}."
 
 
 def _moved(old: Change, new: Change) -> bool:

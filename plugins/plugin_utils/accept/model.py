@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from functools import wraps
 from typing import Any, TypeVar
 
-from ...module_utils.core.findings import listed
+from ...module_utils.core.findings import first_of
 from ...module_utils.definitions.option import as_arguments
 from ...module_utils.hardware import smart
 
@@ -215,7 +215,7 @@ def answer_to(answers: Answers, step: str, host: str, item: str = "") -> Data:
 
 
 def some(names: Sequence[object]) -> str:
-    return listed(names[:_SHOWN]) + (f" and {len(names) - _SHOWN} more" if len(names) > _SHOWN else "")
+    return first_of(names, _SHOWN)
 
 
 def load_refusal(rack: Rack) -> str:

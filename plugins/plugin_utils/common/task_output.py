@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.core import wording
+from ...module_utils.core.findings import first_of
 from ...module_utils.core.words.readable import describe_line
 from . import ledger, repeats
 
@@ -38,8 +39,7 @@ def title(task: Any) -> str:
 
 
 def names(hosts: Iterable[str]) -> str:
-    known = sorted(set(hosts))
-    return ", ".join(known[:_SHOWN]) + (f" and {len(known) - _SHOWN} more" if len(known) > _SHOWN else "")
+    return first_of(sorted(set(hosts)), _SHOWN)
 
 
 def printable(text: str) -> str:

@@ -21,6 +21,7 @@ from ansible.utils.encrypt import do_encrypt
 
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding
+from ...module_utils.core.identifiers import NODE
 from ...module_utils.hardware.serials import is_distinctive
 from ...module_utils.security.keys import without_comment
 from ..common.ip import address
@@ -46,7 +47,6 @@ _BY_ID = re.compile(r"/dev/disk/by-id/([\w.:+=@-]+)")
 # systemd.net-naming-scheme(7)
 _KERNEL_NAME = re.compile(r"eth\d+|(?:en|ib|wl)(?:[bcdiopPsuvX]\d\w*|a\w+i\d+|x[0-9a-f]{12})|ib\d+")
 _LONGEST_NAME = 253
-_LABEL = re.compile(r"[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?")
 
 
 def answer(given: Mapping[str, Any]) -> dict[str, Any]:
@@ -157,7 +157,7 @@ def _installer_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
         yield Finding("pve_network_interfaces", problem, f"Set pve_install_mac, or give {name} a match")
     for variable in ("pve_host_name", "pve_host_domain"):
         value = str(given.get(variable) or "")
-        if value and not all(_LABEL.fullmatch(label) for label in value.split(".")):
+        if value and not all(NODE.fullmatch(label) for label in value.split(".")):
             yield Finding(variable, f"the installer refuses '{value}'", "Use letters, digits and inner hyphens")
     if len(f"{given.get('pve_host_name')}.{given.get('pve_host_domain')}") > _LONGEST_NAME:
         yield Finding("pve_host_domain", f"the installer refuses a full name of more than {_LONGEST_NAME} characters")

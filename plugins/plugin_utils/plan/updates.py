@@ -15,7 +15,7 @@ from typing import Any
 
 from ...module_utils.core import wording
 from ...module_utils.core.effects import INTERRUPTS, Change
-from ...module_utils.core.findings import listed
+from ...module_utils.core.findings import first_of, listed
 from ...module_utils.upgrade.updates.versions import Versions
 from ..common import awx
 from ..steps.context import Host, Run
@@ -177,8 +177,7 @@ def differences(host: Host) -> Work:
             places = "; ".join(f"{version} on {listed(names)}" for version, names in nodes.items())
             texts.append(f"{package} ({places})")
     if texts:
-        rest = f" and {len(texts) - _MOST_DIFFERENCES} more" if texts[_MOST_DIFFERENCES:] else ""
-        warning = f"The nodes will have different versions of {listed(texts[:_MOST_DIFFERENCES])}{rest}."
+        warning = f"The nodes will have different versions of {first_of(texts, _MOST_DIFFERENCES)}."
         yield _warn(f"{warning} Check their repositories, holds and pins.")
 
 

@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from ..effects import Change
+from ..findings import first_of
 from .readable import adds_name
 from .values import Difference, describe_value, is_free_text, is_public, list_differences, subtract
 
@@ -38,7 +39,7 @@ def describe_options(change: Change) -> str:
         is_hidden = is_free_text(option) and not (is_public(option, old[option]) and is_public(option, new[option]))
         differences = [] if is_hidden else list_differences(old, new, change.subject)
         found = list(map(_describe_difference, differences))
-        texts.append(_join_first(found, _MOST_KEYS, "; ") or option)
+        texts.append(first_of(found, _MOST_KEYS, "; ") or option)
     # values may have commas
     return (", " if tuple(texts) == change.options else "; ").join(texts)
 
@@ -93,7 +94,7 @@ def _describe_members(difference: Difference) -> str:
         if name == {} or not is_public(difference.path, name):
             return ""
         words.append(sign + describe_value(name))
-    return _join_first(words, MOST_MEMBERS, " ")
+    return first_of(words, MOST_MEMBERS, " ")
 
 
 def _name_member(member: object) -> object:
@@ -102,10 +103,3 @@ def _name_member(member: object) -> object:
         return member
     settings = {key: value for key, value in member.items() if is_public(str(key), value)}
     return member.get("cidr") or member.get("node") or settings
-
-
-def _join_first(texts: list[str], most: int, separator: str) -> str:
-    text = separator.join(texts[:most])
-    if len(texts) > most:
-        text += f" and {len(texts) - most} more"
-    return text

@@ -6,10 +6,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ...core import units
+from ...core.findings import first_of
 from ..check import NEEDS_INVENTORY, SELDOM, Consumer, Context, Data, Fault, Faults, Rows, Severity, typed
 
 ROWS = Rows()
@@ -103,14 +104,6 @@ class PinnedStorage:
     storage: str
     problem: str
     hint: str
-
-
-def first_of(names: Iterable[str], most: int) -> str:
-    every = list(names)
-    text = ", ".join(every[:most])
-    if len(every) > most:
-        text += f" and {len(every) - most} more"
-    return text
 
 
 @ROWS.add(

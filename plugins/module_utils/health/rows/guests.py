@@ -10,11 +10,11 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum
 
+from ...core.findings import first_of
 from ...guest_config.guest import KINDS
 from ...lease.lost_node import advice
 from ..check import OFTEN, SELDOM, Context, Fault, Faults, Quiet, Rows, Severity, Unknown
 from ..running_guests import STALE_MAPPINGS, RunningGuest
-from .backups import first_of
 from .storages import RELIEF_PERCENT
 
 ROWS = Rows()

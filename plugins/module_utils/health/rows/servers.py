@@ -10,9 +10,9 @@ import shlex
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
+from ...core.findings import first_of
 from ...core.units import age, size
 from ..check import DAY, OFTEN, SELDOM, SENT_BY_PROXMOX, Consumer, Context, Fault, Faults, Rows, Severity, Unknown
-from .backups import first_of
 from .machine import Certificate
 from .storages import is_filling
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from ...core.findings import first_of
 from ..check import HOURLY, Consumer, Context, Fault, Faults, Quiet, Rows, Severity, Unknown
-from .backups import first_of
 from .guests import MOST_GUESTS
 
 ROWS = Rows()

@@ -18,7 +18,7 @@ from pathlib import Path
 from ...apt.debian_versions import is_newer
 from ...apt.packages import UPGRADE, Apt
 from ...core.errors import ProxmoxError
-from ...core.findings import listed
+from ...core.findings import first_of
 from ...machine.commands import Command
 from .simulation import EXACT_NAMES, SIMULATE, Base, PackageChanges, simulate, with_options
 from .versions import Versions
@@ -122,8 +122,7 @@ def list_unlisted_updates(apt: Apt, request: Request, lists: Sequence[str]) -> l
 
 
 def abridged(texts: Sequence[str]) -> str:
-    rest = f" and {len(texts) - _MOST} more" if len(texts) > _MOST else ""
-    return listed(texts[:_MOST]) + rest
+    return first_of(texts, _MOST)
 
 
 def _choose(apt: Apt, request: Request, view: Sequence[str]) -> tuple[dict[str, str], list[str], list[str]]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import base64
 import os
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -236,8 +236,12 @@ def tests(host: Host) -> Work:
 @PHASE.step("pbs_test_cleanup", part_of="backup.tests")
 def cleanup(host: Host) -> Work:
     tested = {name for one in host.answer("backup.tests").get("results", ()) for name in one.get("tested", ())}
+    return clean_up_tests(one for one in storages_of(host) if one.name in tested)
+
+
+def clean_up_tests(tested: Iterable[Storage]) -> Work:
     places: dict[str, list[Any]] = {}
-    for one in (one for one in storages_of(host) if one.name in tested):
+    for one in tested:
         places.setdefault(one.server.name, []).append(
             arguments(Namespace, store=one.get("datastore"), ns=one.get("namespace"))
         )

@@ -15,7 +15,6 @@ from typing import Any
 from ....module_utils.api.file_backup_jobs import key_text
 from ....module_utils.apt.repository_options import Repository
 from ....module_utils.backups.options import FileBackupOptions
-from ....module_utils.pbs.options import CleanupOptions, Namespace
 from ...apt import debian
 from ...guests.phases import guest
 from ...inventory.values import arguments
@@ -25,6 +24,7 @@ from .. import file_backups
 from ..file_backups import VARIABLE, Account, Job
 from ..storages import WRITES, Server, Storage, read_storages
 from . import survivors
+from .backup import clean_up_tests
 
 
 def _wanted(host: Host) -> bool:
@@ -170,9 +170,4 @@ def timers(host: Host) -> Work:
 @GUESTS.step("pbs_test_cleanup", part_of="guest_files.timers")
 def cleanup(host: Host) -> Work:
     tested = host.answer("guest_files.timers").get("tested", ())
-    places: dict[str, list[Any]] = {}
-    for own in (account.own for job, account in _own(host) if account and job["name"] in tested):
-        places.setdefault(own.server.name, []).append(
-            arguments(Namespace, store=own.get("datastore"), ns=own.get("namespace"))
-        )
-    return (Call(arguments(CleanupOptions, namespaces=found), on=name) for name, found in places.items())
+    return clean_up_tests(account.own for job, account in _own(host) if account and job["name"] in tested)

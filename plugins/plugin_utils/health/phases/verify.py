@@ -16,11 +16,12 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ....module_utils.core.errors import ProxmoxError
+from ....module_utils.core.findings import first_of
 from ....module_utils.guest_config.values import get_switch
 from ....module_utils.health import ceph as ceph_health
 from ....module_utils.health.check import Consumer, Policy, Severity
 from ....module_utils.health.history_options import HistoryOptions
-from ....module_utils.health.rows.backups import FutureBackups, first_of
+from ....module_utils.health.rows.backups import FutureBackups
 from ....module_utils.health.rows.machine import Unread
 from ....module_utils.health.sources.machine import bonds_in
 from ....module_utils.health.table import Examination
