@@ -142,6 +142,7 @@ def _suggest_variables(text):
     if doubtful := list_doubtful_guests(text):
         return {"pve_recover_guests": doubtful}
     hopeless = re.findall(r"(\d+) \S+ stays down on \w+\. Cannot be saved", text)
+    hopeless += re.findall(r"(\d+) \S+ is not back: it does not start on \w+: volume '[^']+' does not exist", text)
     return {"pve_recover_exclude": sorted(set(hopeless))} if hopeless and "pve_recover_exclude" in text else {}
 
 

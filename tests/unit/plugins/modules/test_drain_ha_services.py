@@ -60,7 +60,7 @@ def test_drain_is_refused(
 
 @pytest.mark.parametrize(("stopped", "is_refused"), [(["pve2"], False), (["pve2", "pve3"], True)])
 def test_unpredictable_target_needs_one_lrm(monkeypatch: Any, stopped: list[str], is_refused: bool) -> None:
-    view = SimpleNamespace(addresses=dict.fromkeys(["pve1", "pve2", "pve3"], ""))
+    view = SimpleNamespace(nodes=SimpleNamespace(addresses=dict.fromkeys(["pve1", "pve2", "pve3"], "")))
     monkeypatch.setattr(ha_services, "ClusterView", lambda _api: view)
     states = {f"/nodes/{node}/services/pve-ha-lrm/state": {"active-state": "inactive"} for node in stopped}
     record = SimpleNamespace(machine=SimpleNamespace(hostname="pve1"), read=lambda: SimpleNamespace(ha=None))

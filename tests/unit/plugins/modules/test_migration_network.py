@@ -18,6 +18,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.transfer_addresses import check_addresses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view import answers
 from ansible_collections.baremetal.proxmox.plugins.module_utils.view.cluster import ClusterView
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view.nodes import Nodes
 
 from ..module_utils.fake_api import started
 from .standin_cluster import Cluster
@@ -94,14 +95,14 @@ def test_a_node_that_hides_its_interfaces_is_not_said_to_lack_the_address(cluste
         return {"eno2": {"address": f"198.51.100.{node[-1]}"}}
 
     del cluster.addresses["pve2"]
-    monkeypatch.setattr(ClusterView, "read_interfaces", read_interfaces)
+    monkeypatch.setattr(Nodes, "read_interfaces", read_interfaces)
     (warning,) = migrate(cluster)["warnings"]
     assert "cannot tell whether pve2 has an address" in warning
 
 
 def test_an_offline_node_is_not_asked_for_its_addresses(cluster, monkeypatch):
     cluster.addresses["pve2"] = []
-    monkeypatch.setattr(ClusterView, "is_online", lambda _view, node: node != "pve2")
+    monkeypatch.setattr(Nodes, "is_online", lambda _view, node: node != "pve2")
     assert list(check_addresses(ClusterView(Api(Client(cluster))), "pve2")) == []
 
 

@@ -22,6 +22,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.leaving 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.leaving.removal import Removal
 from ansible_collections.baremetal.proxmox.plugins.module_utils.recover.modules.node_remove import NodeRemove
 from ansible_collections.baremetal.proxmox.plugins.module_utils.upgrade import answers
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view.guests import Guests
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph, Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import conf
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
@@ -288,7 +289,7 @@ def test_ceph_forgets_a_node_whose_daemons_are_gone(api: StandIn) -> None:
 
 def test_guest_that_the_api_does_not_list_is_kept(api, monkeypatch):
     api.write(*GUEST)
-    monkeypatch.setattr(removal.ClusterView, "guests", {})
+    monkeypatch.setattr(Guests, "by_vmid", {})
     assert "/etc/pve/nodes/pve3/qemu-server/130.conf is the configuration of a guest" in run(api)["msg"]
     assert api.writes == []
 

@@ -5,13 +5,14 @@
 """Which values no finding may show."""
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory import raw
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.inventory.raw import secrets
 
 TOKEN = {"tokenid": "bob@pve!laptop", "secret_file": "/etc/pve/priv/laptop.token"}
 
 
 class EncryptedString(str):
-    """Ansible's class has this name."""
+    """Stands for Ansible's class, which needs a vault."""
 
     __slots__ = ()
 
@@ -30,5 +31,6 @@ def test_id_and_file_of_a_token_are_no_secrets():
         ("secret_file", "hunter2"),
     ],
 )
-def test_anything_else_in_their_place_stays_hidden(key, value):
+def test_anything_else_in_their_place_stays_hidden(monkeypatch, key, value):
+    monkeypatch.setattr(raw, "EncryptedString", EncryptedString)
     assert list(secrets({"team_tokens": [{**TOKEN, key: value}]}, {}, {})) == [value]
