@@ -17,7 +17,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.backups.modules.guest_backup import GuestBackup
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import on_cluster as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
@@ -67,6 +67,7 @@ class Site(StandIn):
     def __init__(self, root, monkeypatch, release="9.2"):
         super().__init__(root, monkeypatch, release)
         self.executed, self.code, self.fuse, self._state = [], 0, None, None
+        self._unreadable = ""
         self.machine = Machine(root, SimpleNamespace(run=self._execute))
         self.machine.hostname = "pve1"
         for name, text in FILES.items():
@@ -91,6 +92,8 @@ class Site(StandIn):
     def send(self, method, path, params, timeout):
         """The module can die before a call and after it."""
         self._burn()
+        if self._unreadable and path.endswith(self._unreadable):
+            raise ApiError(500, method, path, "storage is not online")
         answer = super().send(method, path, params, timeout)
         self._burn()
         return answer
@@ -155,6 +158,10 @@ class Site(StandIn):
     def damage(self, volume):
         file = self.root / "srv/backup/dump" / volume.rpartition("/")[2]
         file.write_bytes(file.read_bytes()[:-1])
+
+    def add_unreadable_storage(self, name):
+        self.write("storage.cfg", f"{self.read('storage.cfg')}\ndir: {name}\n\tpath /srv/{name}\n\tcontent backup\n")
+        self._unreadable = f"/storage/{name}/content"
 
     def lose(self, *vmids):
         for vmid in vmids:

@@ -213,6 +213,14 @@ def test_check_mode_predicts_the_changes(power):
     assert power.start()["changes"] == predicted["changes"]
 
 
+def test_node_without_ceph_does_not_forget_noout(power):
+    power.with_ceph()
+    power.stop()
+    power.base.ceph = None
+    assert "pve1 cannot clear noout" in power.start()["msg"]
+    assert (power.api.writes, SHUTDOWN.find(power.machine).noout) == ([], True)
+
+
 def test_foreign_noout_and_ha_states_stay(power):
     power.with_ceph("noout")
     states = "vm: 110\n\tstate ignored\n\nvm: 111\n\tstate started\n\nct: 121\n\tstate stopped\n\nct: 122\n\tstate disabled\n"

@@ -71,6 +71,12 @@ def test_refusals(site, vmid, options, text):
     assert site.writes == []
 
 
+def test_no_backup_begins_if_a_node_cannot_use_the_storage(site):
+    site.call("PUT", "/storage/backup", nodes="pve2")
+    assert "VM 110 web is on pve1, which cannot use the storage backup" in site.backup(110)["msg"]
+    assert site.writes == []
+
+
 def test_full_storage_keeps_the_older_backup(site):
     volume = site.saved(110, days=1)
     site.write("standin-space.json", '{"backup": 0}')

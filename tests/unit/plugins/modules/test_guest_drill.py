@@ -107,6 +107,13 @@ def test_what_cannot_be_tested_is_a_failure(site):
     assert state(site) == before
 
 
+def test_older_backup_does_not_pass_while_a_storage_cannot_be_listed(site):
+    site.saved(110, days=5)
+    site.add_unreadable_storage("dumps")
+    assert "the backups on dumps cannot be listed" in site.drill(110)["msg"]
+    assert site.writes == []
+
+
 def test_vm_without_an_agent_is_only_restored(site):
     site.call("PUT", "/nodes/pve1/qemu/110/config", agent="0")
     site.saved(110)

@@ -15,6 +15,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.control import settling
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import move
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.modules.guest_migrate import GuestMigrate
@@ -251,6 +252,38 @@ def test_a_guest_with_another_lock_is_refused(api: StandIn) -> None:
     api.call("PUT", "/nodes/pve1/qemu/110/config", lock="backup")
     result = migrate(api, {"vmid": 110, "node": "pve2"})
     assert "guests[110]: VM 110 web is locked (backup). Wait until its task has ended." in result["msg"]
+
+
+def test_template_stays_with_its_linked_clones(api):
+    api.write("nodes/pve1/qemu-server/800.conf", "name: base\nscsi0: tank:base-800-disk-0,size=1G\ntemplate: 1\n")
+    api.call("POST", "/nodes/pve1/qemu/800/clone", newid=801)
+    result = migrate(api, {"vmid": 800, "node": "pve2"})
+    assert "linked clones on pve1 use the volumes of VM 800 base: 801" in result["msg"]
+    assert api.writes == []
+
+
+def test_no_guest_moves_if_another_has_an_unknown_target(api):
+    result = migrate(api, {"vmid": 120, "node": "pve2"}, {"vmid": 110, "node": "pve9"})
+    assert "guests[110].node: no node `pve9`" in result["msg"]
+    assert api.writes == []
+
+
+def test_vm_stays_if_proxmox_cannot_check_its_migration(api, monkeypatch):
+    def fail():
+        raise ApiError(500, "GET", "/nodes/pve1/qemu/110/migrate", "storage is not online")
+
+    after(api, monkeypatch, "/nodes/pve1/qemu/110/migrate", fail)
+    assert "guests[110]: storage is not online" in migrate(api, {"vmid": 110, "node": "pve2"})["msg"]
+    assert api.writes == []
+
+
+def test_vm_stays_if_the_target_lacks_the_storage_of_its_iso_image(api):
+    api.write(
+        "storage.cfg", FILES["storage.cfg"] + "\ndir: isos\n\tpath /srv\n\tcontent iso\n\tshared 1\n\tnodes pve1\n"
+    )
+    api.write("nodes/pve1/qemu-server/110.conf", "name: web\nide2: isos:iso/a.iso,media=cdrom\n")
+    assert "storage isos is not available on pve2" in migrate(api, {"vmid": 110, "node": "pve2"})["msg"]
+    assert api.writes == []
 
 
 def test_empty_names_are_refused(api: StandIn) -> None:

@@ -348,6 +348,36 @@ def test_refusal_comes_before_any_change(site, line, keys, arguments, message):
     assert message in f"{plan.get('msg')} {plan.get('warnings')}"
 
 
+def stopped_shop(site, line=""):
+    site.write("nodes/pve2/qemu-server/310.conf", f"{line}name: shop\nscsi0: tank:vm-310-disk-0,size=3G\n")
+    os.utime(site.pve / "nodes/pve2/qemu-server/310.conf", (10**9, 10**9))
+
+
+@pytest.mark.parametrize(
+    ("line", "keys", "message"),
+    [
+        pytest.param("", {"name": "mail"}, "belongs to the VM shop", id="other_name"),
+        pytest.param("protection: 1\n", {"protection": False}, "is protected", id="protected"),
+        pytest.param("lock: snapshot\n", {}, "is locked (snapshot)", id="locked"),
+        pytest.param("lock: backup\n", {}, "is locked (backup)", id="stale_lock"),
+        pytest.param("", {"rebuild": "2999-01-01"}, "is in the future", id="future"),
+        pytest.param("", {"storage": "far"}, "far is not available on pve2", id="far_storage"),
+        pytest.param("", {"storage": "isos"}, "does not take the content type images", id="content"),
+    ],
+)
+def test_old_guest_is_not_destroyed(site, line, keys, message):
+    stopped_shop(site, line)
+    assert message in site.attempt(asked(VM, **keys))["msg"]
+    assert site.writes == []
+
+
+def test_guest_of_ha_is_not_rebuilt_as_a_template(site):
+    stopped_shop(site)
+    site.call("POST", "/cluster/ha/resources", sid="vm:310", state="ignored")
+    assert "a template cannot be an HA resource" in site.attempt(asked(VM, template=True))["msg"]
+    assert site.writes == []
+
+
 def old_guest(site, entry):
     site.converge(entry | {"node": "pve1"})
     site.age()

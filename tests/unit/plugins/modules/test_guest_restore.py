@@ -224,6 +224,46 @@ def test_nothing_is_restored_if_anything_is_wrong(site, item, options, text):
     assert site.writes == []
 
 
+@pytest.mark.parametrize(
+    ("item", "options", "text"),
+    [
+        pytest.param({"name": "wep"}, {}, "no guest or readable backup with the name `wep`", id="unknown_name"),
+        pytest.param({"vmid": 110, "backup": "backup:backup/x"}, REPLACE, "backup: no backup", id="unknown_backup"),
+        pytest.param({"vmid": 110, "before": "2001-01-01"}, REPLACE, "the oldest one is the backup", id="too_early"),
+        pytest.param({"vmid": 110, "new_vmid": 120}, {}, "is taken by the container dns", id="taken"),
+        pytest.param(
+            {"vmid": 110, "new_vmid": 120}, {"allow_replace": ["120 dns"]}, "a VM cannot replace", id="other_kind"
+        ),
+        pytest.param({"vmid": 110, "new_vmid": 510, "node": "pve9"}, {}, "no node `pve9`", id="unknown_node"),
+    ],
+)
+def test_backup_and_target_are_not_guessed(site, item, options, text):
+    site.saved(110)
+    assert text in site.restore(item, **options)["msg"]
+    assert site.writes == []
+
+
+def test_backup_that_is_named_is_not_restored_against_a_time_limit(site):
+    item = {"vmid": 110, "backup": site.saved(110), "before": "2001-01-01"}
+    assert "before: cannot be combined with backup" in site.restore(item, **REPLACE)["msg"]
+    assert site.writes == []
+
+
+def test_two_backups_do_not_get_the_same_vmid(site):
+    site.saved(110)
+    site.saved(120)
+    result = site.restore({"vmid": 110, "new_vmid": 510}, {"vmid": 120, "new_vmid": 510})
+    assert "the VMID 510 is listed twice" in result["msg"]
+    assert site.writes == []
+
+
+def test_older_backup_is_not_restored_while_a_storage_cannot_be_listed(site):
+    site.saved(110, days=5)
+    site.add_unreadable_storage("dumps")
+    assert "the backups on dumps cannot be listed" in site.restore(110, **REPLACE)["msg"]
+    assert site.writes == []
+
+
 def test_guest_whose_disk_another_one_uses_is_not_replaced(site):
     site.saved(110)
     site.write("nodes/pve1/qemu-server/111.conf", "name: twin\nscsi1: guests:110/vm-110-disk-0.raw,shared=1\n")

@@ -7,7 +7,7 @@
 import json
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.recover import moving
-from pvestandin import guests
+from pvestandin import faults, guests
 from pvestandin.storage import space
 
 from .lost_node import fixture_site  # noqa: F401
@@ -102,9 +102,36 @@ def test_older_backup_does_not_replace_a_replica_on_an_inactive_storage(site, mo
     assert (guest["action"], site.node_of(102), site.volumes("pve1")) == ("stay", "pve3", [])
 
 
+def test_older_backup_does_not_replace_a_replica_on_an_offline_node(site):
+    site.add_vm(102, "files", "tank")
+    site.replicate("102-0", "pve2")
+    site.back_up(102)
+    site.kill("pve3")
+    site.kill("pve2")
+    (guest,) = site.recover()["guests"]
+    assert "pve2 may have tank:vm-102-disk-0, but it is offline" in guest["text"]
+    assert (guest["action"], site.node_of(102), site.volumes("pve1")) == ("stay", "pve3", [])
+
+
 def test_job_stays_paused_while_the_storage_of_the_old_volumes_is_inactive(site, monkeypatch):
     with_recovered_guest(site)
     site.set_offline()
     deactivate(site, monkeypatch, "pve3", "tank")
     assert "on pve3 cannot be set aside: the storage tank is inactive" in site.recover()["msg"]
     assert site.job("102-0")["disable"] and site.record().guests["102"].outdated == ["pve3"]
+
+
+def test_guest_that_does_not_start_fails_the_recovery(site, monkeypatch):
+    site.add_vm(101, "web", "nas")
+    site.kill("pve3")
+    monkeypatch.setattr(faults, "task_failure", {"qmstart": "no hugepages"}.get)
+    result = site.recover()
+    assert f"it does not start on {site.node_of(101)}: no hugepages" in result["msg"]
+    assert site.record().guests["101"].start
+
+
+def test_node_that_is_taken_back_is_not_removed(site):
+    site.kill("pve3")
+    before = site.read("corosync.conf")
+    assert "a node that is taken back cannot be removed" in site.recover(state="rejoining", remove=True)["msg"]
+    assert (site.writes, site.read("corosync.conf")) == ([], before)

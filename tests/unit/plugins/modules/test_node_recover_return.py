@@ -4,6 +4,7 @@
 
 """HA, and what happens to the lost node pve3 afterwards: it is back, has a new boot disk, or never returns."""
 
+import itertools
 import json
 import re
 
@@ -149,6 +150,23 @@ def test_the_holds_stay_while_the_new_replica_does_not_fit(site, way_out):
         site.write(space.FILE, "{}")
     assert site.recover(guests=["101"] if way_out == "listed" else []).get("msg") is None
     assert not site.job("101-0").get("disable")
+
+
+def test_hold_of_ha_names_the_error_of_a_failing_job(site, monkeypatch):
+    def send(method, path, params, timeout):
+        answer = real_send(method, path, params, timeout)
+        if (method, path) != ("GET", "/nodes/pve1/replication"):
+            return answer
+        return [job | {"fail_count": next(failures), "error": "out of space."} for job in answer]
+
+    with_failed_over_guest(site)
+    site.recover()
+    site.set_offline()
+    real_send, failures = site.send, itertools.count(1)
+    monkeypatch.setattr(site, "send", send)
+    (warning,) = [text for text in site.recover()["warnings"] if "HA keeps its guests away from pve3" in text]
+    assert "until replication job 101-0 has succeeded. Job 101-0 fails: out of space. Repair or remove it." in warning
+    assert resource(site, 101)["failback"] == 0
 
 
 def test_a_job_that_always_led_to_the_node_is_left_alone(site):

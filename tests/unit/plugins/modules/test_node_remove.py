@@ -228,6 +228,14 @@ def with_pools(state: str) -> FakeCeph:
     return FakeCeph(answers | {f"auth rm entity={kind}.pve3": None for kind in ("mgr", "mds", "client.rgw")})
 
 
+def test_osd_whose_disk_is_in_another_node_is_not_purged(api):
+    fake = with_pools("active+undersized")
+    fake.answers["osd metadata"] = [{"id": 3, "hostname": "pve2"}]
+    assert "osd.3 would be purged, because the CRUSH map has it on pve3" in run(api, fake, ceph=True)["msg"]
+    assert api.writes == []
+    assert [call for call in fake.calls if "purge" in call] == []
+
+
 def test_preview_names_the_pools_that_stay_degraded(api: StandIn) -> None:
     (warning,) = run(api, with_pools("active+undersized"), ceph=True, check=True)["warnings"]
     assert "the pools vms, bulk cannot regain their copies until 3 nodes have OSDs" in warning
