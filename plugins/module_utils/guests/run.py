@@ -156,7 +156,9 @@ class GuestRun(ManyAtOnce):
         return present
 
     def _read_guest(self, vmid: str) -> Present:
-        return self._read_guests([vmid])[vmid]
+        if guest := self.read_again(vmid):
+            return guest
+        raise ProxmoxError("somebody has removed it.")
 
     def read_again(self, key: str) -> Present | None:
         return self._read_guests([key]).get(key)

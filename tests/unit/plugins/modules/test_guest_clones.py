@@ -9,7 +9,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.images import GuestImage
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster, Killed
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import migrate
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import after, migrate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.guest_stages import stages_of
 
 STORAGES = "".join(
@@ -78,6 +78,15 @@ def test_clone_reaches_its_storage(cluster, source, storage, calls):
     assert names(cluster.apply(VirtualMachine, CLONE | {"full": True, "storage": storage})) == calls
     volumes = [text for key, text in cluster.config(310).items() if key.startswith(("scsi", "unused"))]
     assert (cluster.node_of(310), [one.partition(":")[0] for one in volumes]) == ("pve2", [storage, storage])
+
+
+@pytest.mark.parametrize("path", ["/nodes/pve1/qemu/800/clone", "/nodes/pve1/tasks"], ids=["at_once", "on_its_detour"])
+def test_clone_that_somebody_removes_gets_no_further_call(cluster, monkeypatch, path):
+    template(cluster, "local")
+    file = cluster.pve / "nodes/pve1/qemu-server/310.conf"
+    after(cluster, monkeypatch, path, lambda: file.unlink(missing_ok=True))
+    assert "somebody has removed it" in cluster.module(VirtualMachine, config=[CLONE])["msg"]
+    assert [call[1] for call in cluster.writes] == ["/nodes/pve1/qemu/800/clone"]
 
 
 def test_clone_stays_linked_if_only_the_cloud_init_drive_is_local(cluster):
