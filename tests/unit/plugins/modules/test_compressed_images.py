@@ -94,6 +94,12 @@ def test_what_is_no_raw_disk_leaves_nothing(node, server, file, message):
     assert stored(node) == {}
 
 
+@pytest.mark.parametrize(("file", "message"), [("zipped", "it is a zip file"), ("cloud.img", "it is a qcow2 image")])
+def test_other_format_is_not_stored_as_raw(node, server, file, message):
+    assert message in node.module(GuestImage, config=[image(server, "disk.raw", file)])["msg"]
+    assert stored(node) == {}
+
+
 @pytest.mark.system
 def test_next_run_unpacks_the_download_of_a_killed_one(node, server):
     wanted = image(server, "metal.raw", "metal.raw.xz")

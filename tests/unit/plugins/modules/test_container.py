@@ -410,3 +410,15 @@ def test_remote_run_touches_no_file_of_its_own_machine(api, monkeypatch):
     with pytest.raises(InputError, match="the API has no access to this file"):
         node_files.NodeFiles(connection).write("pve1", "/var/lib/vz/user.yml", "text", executable=False)
     assert not (api.root / "var/lib/vz/user.yml").exists()
+
+
+def test_line_with_an_environment_variable_is_refused_without_its_value(api):
+    message = refused(api, {"vmid": "120", "lxc": ["lxc.environment: TOKEN=hunter2"]})
+    assert "lxc.environment would show its value in logs" in message
+    assert "hunter2" not in message
+
+
+def test_container_with_snapshots_does_not_become_a_template(api):
+    run(api, DNS)
+    api.call("POST", "/nodes/pve1/lxc/120/snapshot", snapname="monday")
+    assert "template: the guest has snapshots (monday)" in refused(api, {"vmid": "120", "template": True})

@@ -21,6 +21,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.options
 )
 from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.rule_lists import ClusterRules, NodeRules
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_planned_changes import compared
 
 HOME = "198.51.100.7"
 CLUSTER_FULL: dict[str, Any] = {
@@ -145,6 +146,15 @@ def test_no_trial_with_nftables(tmp_path: Path, monkeypatch: Any) -> None:
     assert (refused["failed"], "not possible with nftables" in refused["msg"], node.api.writes) == (True, True, [])
     node.good(FirewallOptions, {"enable": True, "trial": False})
     assert not node.run(FirewallOptions, {"enable": True, "trial": True})["changed"]
+
+
+def test_no_trial_is_planned_after_a_switch_to_nftables(tmp_path, monkeypatch):
+    node = Node("9.2", tmp_path / "root", monkeypatch)
+    modules = {"firewall_node_options": {"config": {"nftables": True}}}
+    trial = {"firewall_options": {"config": {"enable": True, "trial": True}}}
+    result = compared(node.api, monkeypatch, {"step": "node", "modules": modules}, {"step": "on", "modules": trial})
+    assert "not possible with nftables, which this run enables on node pve1" in str(result)
+    assert node.api.writes == []
 
 
 def test_a_trial_that_nobody_confirmed_is_over(tmp_path: Path, monkeypatch: Any) -> None:

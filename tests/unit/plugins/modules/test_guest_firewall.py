@@ -258,3 +258,21 @@ def test_firewall_waits_for_its_guest_and_goes_with_it():
     assert [[one["vmid"] for one in part["guest_firewall"]] for part in (found.first, found.late)] == [[300], [301]]
     assert "guest_firewall" not in stages_of(guests, ready=[], **arguments).late
     assert "guest_firewall" not in stages_of(guests, state="deleted", **arguments).first
+
+
+def test_rule_that_is_both_present_and_absent_is_refused(site):
+    result = site.module(GuestFirewall, config=[{"vmid": 201, "rules": [SSH, SSH | {"state": "absent"}]}])
+    assert "rules[1].state: the same rule is also listed as present" in result["msg"]
+    assert site.writes == []
+
+
+def test_guest_that_is_removed_during_the_run_gets_no_firewall(site, monkeypatch):
+    def send(method, path, params, timeout):
+        if method != "GET":
+            (site.pve / "nodes/pve1/qemu-server/201.conf").unlink(missing_ok=True)
+        return real_send(method, path, params, timeout)
+
+    real_send = site.send
+    monkeypatch.setattr(site, "send", send)
+    assert "the guest no longer exists" in site.module(GuestFirewall, config=[{"vmid": 201, "enable": True}])["msg"]
+    assert not (site.pve / "firewall/201.fw").exists()

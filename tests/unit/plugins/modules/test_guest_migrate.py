@@ -268,6 +268,13 @@ def test_no_guest_moves_if_another_has_an_unknown_target(api):
     assert api.writes == []
 
 
+def test_no_guest_moves_if_another_is_on_an_offline_node(api):
+    api.write("nodes/pve3/qemu-server/130.conf", "name: far\n")
+    result = migrate(api, {"vmid": 110, "node": "pve2"}, {"vmid": 130, "node": "pve2"})
+    assert "is on the node pve3, which is offline" in result["msg"]
+    assert api.writes == []
+
+
 def test_vm_stays_if_proxmox_cannot_check_its_migration(api, monkeypatch):
     def fail():
         raise ApiError(500, "GET", "/nodes/pve1/qemu/110/migrate", "storage is not online")

@@ -361,13 +361,24 @@ def stopped_shop(site, line=""):
         pytest.param("lock: snapshot\n", {}, "is locked (snapshot)", id="locked"),
         pytest.param("lock: backup\n", {}, "is locked (backup)", id="stale_lock"),
         pytest.param("", {"rebuild": "2999-01-01"}, "is in the future", id="future"),
-        pytest.param("", {"storage": "far"}, "far is not available on pve2", id="far_storage"),
-        pytest.param("", {"storage": "isos"}, "does not take the content type images", id="content"),
+        pytest.param(
+            "",
+            {"image": None, "disk": None, "source": "local:import/erp.ova", "storage": "isos"},
+            "does not take the content type images",
+            id="content",
+        ),
     ],
 )
 def test_old_guest_is_not_destroyed(site, line, keys, message):
     stopped_shop(site, line)
     assert message in site.attempt(asked(VM, **keys))["msg"]
+    assert site.writes == []
+
+
+def test_old_guest_is_not_destroyed_while_the_new_storage_is_inactive(site):
+    stopped_shop(site)
+    site.write("storage.cfg", f"{STORAGES}\ndir: nvme\n\tpath /mnt/nvme\n\tcontent images\n\tcreate-base-path 0\n")
+    assert "storage nvme is not available on pve2" in site.attempt(asked(VM, storage="nvme"))["msg"]
     assert site.writes == []
 
 

@@ -121,6 +121,13 @@ def test_a_rollback_of_a_new_guest(api: StandIn, monkeypatch: Any) -> None:
     assert roll_back(api, {"vmid": 110, "snapshot": "now"}, allow_rollback=["110 web"])["changed"]
 
 
+def test_no_rollback_chooses_between_two_snapshots(api):
+    run(api, {"vmid": 110, "name": "now"})
+    both = {"vmid": 110, "snapshot": "now"}, {"vmid": 110, "snapshot": "earlier"}
+    assert "guests[110]: listed twice" in roll_back(api, *both, allow_rollback=["110 web"])["msg"]
+    assert api.writes == []
+
+
 def test_what_stands_against_a_rollback_is_told_at_once(api: StandIn) -> None:
     run(api, {"vmid": 110, "name": "first"}, {"vmid": 120, "name": "first"})
     file = "nodes/pve1/qemu-server/110.conf"

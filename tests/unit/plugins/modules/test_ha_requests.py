@@ -125,6 +125,15 @@ def test_a_container_that_does_not_start_after_its_move_is_an_error(api, monkeyp
     assert "Error Recovery" in result["msg"]
 
 
+def test_a_start_that_the_manager_gives_up_is_an_error(api, monkeypatch):
+    manage(api, "ct:120")
+    api.call("PUT", "/cluster/ha/resources/ct:120", max_relocate=0)
+    assert api.module(Container, config=[{"vmid": 120, "running": False}])["changed"]
+    monkeypatch.setattr(ha_power, "start", lambda _node, _vmid: None)
+    result = api.module(Container, config=[{"vmid": 120, "running": True}])
+    assert "the HA manager has failed to start the container" in result["msg"]
+
+
 def test_a_failed_return_starts_what_was_shut_down_and_moves_nothing(api, monkeypatch):
     manage(api, "ct:120")
     api.call("PUT", "/cluster/ha/resources/ct:120", max_relocate=0)

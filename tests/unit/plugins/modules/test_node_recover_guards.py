@@ -91,6 +91,17 @@ def test_restore_does_not_begin_on_a_storage_that_has_filled_up_since_the_plan(s
     assert (site.read("nodes/pve3/qemu-server/103.conf"), site.writes) == (before, [])
 
 
+def test_restore_does_not_begin_on_a_node_that_has_failed_since_the_plan(site, monkeypatch):
+    site.add_vm(103, "wiki", "tank")
+    site.back_up(103)
+    site.set_bridges("pve1")
+    site.kill("pve3")
+    before = site.read("nodes/pve3/qemu-server/103.conf")
+    after(monkeypatch, moving.Mover, "_prepare", lambda: site.kill("pve2"))
+    assert "VM 103 wiki is not back: pve2 is offline" in site.recover()["msg"]
+    assert (site.read("nodes/pve3/qemu-server/103.conf"), site.writes) == (before, [])
+
+
 def test_older_backup_does_not_replace_a_replica_on_an_inactive_storage(site, monkeypatch):
     site.add_vm(102, "files", "tank")
     site.replicate("102-0", "pve2")
@@ -135,3 +146,12 @@ def test_node_that_is_taken_back_is_not_removed(site):
     before = site.read("corosync.conf")
     assert "a node that is taken back cannot be removed" in site.recover(state="rejoining", remove=True)["msg"]
     assert (site.writes, site.read("corosync.conf")) == ([], before)
+
+
+def test_node_outside_a_cluster_takes_no_guest(site):
+    site.add_vm(101, "web", "nas")
+    site.kill("pve3")
+    (site.pve / "corosync.conf").unlink()
+    site.write(".members", json.dumps({"nodename": "pve1", "version": 0}))
+    assert "pve1 is not in a cluster" in site.recover()["msg"]
+    assert (list_owners(site, 101), site.writes) == (["pve3"], [])

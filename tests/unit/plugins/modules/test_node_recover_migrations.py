@@ -300,6 +300,22 @@ def test_start_that_ha_would_rebalance_is_refused(site):
     assert COMMAND in site.module(VirtualMachine, config=[{"vmid": 101, "running": True}])["msg"] and site.writes == []
 
 
+def test_start_is_refused_if_rebalancing_was_turned_on_since_the_plan(site, monkeypatch):
+    def send(method, path, params, timeout):
+        if method != "GET" and path == "/nodes/pve1/qemu/101/config":
+            site.write("datacenter.cfg", "crs: ha-rebalance-on-start=1\n")
+        return real_send(method, path, params, timeout)
+
+    fail_over_and_boot(site)
+    site.call("PUT", "/cluster/ha/resources/vm:101", state="stopped")
+    site.rounds(4)
+    real_send = site.send
+    monkeypatch.setattr(site, "send", send)
+    result = site.module(VirtualMachine, config=[{"vmid": 101, "cores": 3, "running": True}])
+    assert "guest 101 is not started, because HA could migrate it to pve3" in result["msg"]
+    assert [path for _method, path, _form in site.writes] == ["/nodes/pve1/qemu/101/config"]
+
+
 def test_start_that_ha_would_rebalance_is_refused_before_other_changes(site):
     fail_over_and_boot(site)
     site.call("PUT", "/cluster/ha/resources/vm:101", state="stopped")

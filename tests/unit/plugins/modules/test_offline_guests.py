@@ -9,11 +9,14 @@ from __future__ import annotations
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
+from ansible_collections.baremetal.proxmox.plugins.module_utils.firewall.guest import GuestFirewall
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guest_references import (
     find_users,
     list_storages,
 )
+from ansible_collections.baremetal.proxmox.plugins.module_utils.view import answers
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
     fixture_api,  # noqa: F401
 )
@@ -56,6 +59,14 @@ def test_the_other_guests_are_changed(api):
     assert [(path, sent["cores"]) for _method, path, sent in api.writes] == [("/nodes/pve1/qemu/110/config", "2")]
     assert result["warnings"] == [f"VM {vmid} is postponed, because its node pve3 is offline." for vmid in (130, 131)]
     assert not api.module(VirtualMachine, config=CONFIG, offline="skip")["changed"]
+
+
+def test_a_firewall_is_not_enabled_while_its_interfaces_cannot_be_flagged(api, monkeypatch):
+    monkeypatch.setattr(answers, "Machine", lambda: Machine(api.root))
+    api.write("nodes/pve3/qemu-server/130.conf", "name: far\nnet0: virtio=BC:24:11:00:00:01,bridge=vmbr0\n")
+    result = api.module(GuestFirewall, config=[{"vmid": 130, "enable": True}])
+    assert "net0 cannot get firewall: true while pve3 is offline" in result["msg"]
+    assert api.writes == []
 
 
 def test_a_skipped_guest_does_not_count_as_unlisted(api):

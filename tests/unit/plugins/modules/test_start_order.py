@@ -8,6 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.control import start_order
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 
 from .every_module import fixture_rack  # noqa: F401
 
@@ -55,3 +56,11 @@ def test_guests_start_in_the_same_groups(rack, monkeypatch, prepare):
     ]
     assert events in (["103", 7, "102", "104", 11, "105", "101"], ["103", 7, "104", "102", 11, "105", "101"])
     assert all(map(rack.runs, STARTUPS))
+
+
+def test_failure_of_a_job_beside_the_starts_is_raised():
+    def restore():
+        raise ProxmoxError("the storage is full")
+
+    with pytest.raises(ProxmoxError, match="the storage is full"):
+        start_order.start_in_order(None, [], [start_order.workers.Job("restore", restore)])

@@ -9,6 +9,7 @@ import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.tracking import existing
 from ansible_collections.baremetal.proxmox.plugins.module_utils.catalog.tracking import run as tracker
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.machine.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import record
 from ansible_collections.baremetal.proxmox.plugins.modules import resources
@@ -199,6 +200,29 @@ def test_unwritable_record_is_a_warning(site):
     site.file.parent.parent.write_text("")
     site.run(**users("eva"))
     assert "Cannot track" in site.warnings
+
+
+def test_record_that_is_too_large_does_not_replace_the_stored_one(site, monkeypatch):
+    site.run(**users("eva"))
+    before = site.file.read_text()
+    monkeypatch.setattr(record, "MOST_BYTES", 10)
+    site.run(**users("eva", "max"))
+    assert "the record would exceed" in site.warnings
+    assert site.file.read_text() == before
+
+
+def test_inventory_too_many_takes_no_record_of_another(site, monkeypatch):
+    monkeypatch.setattr(record, "MOST_INVENTORIES", 1)
+    site.run(**users("eva"))
+    before = site.file.read_text()
+    site.run("/b", **users("max"))
+    assert "inventories already. Delete an unused file" in site.warnings
+    assert [file.read_text() for file in site.file.parent.iterdir()] == [before]
+
+
+def test_scope_stays_in_the_directory_of_the_records(site):
+    with pytest.raises(InputError, match="is not a usable name"):
+        record.find_directory("../acme")
 
 
 @pytest.mark.slow
