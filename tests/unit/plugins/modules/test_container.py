@@ -413,7 +413,7 @@ def test_remote_run_touches_no_file_of_its_own_machine(api, monkeypatch):
 
 
 def test_line_with_an_environment_variable_is_refused_without_its_value(api):
-    message = refused(api, {"vmid": "120", "lxc": ["lxc.environment: TOKEN=hunter2"]})
+    message = refused(api, {**DNS, "lxc": ["lxc.environment: TOKEN=hunter2"]})
     assert "lxc.environment would show its value in logs" in message
     assert "hunter2" not in message
 

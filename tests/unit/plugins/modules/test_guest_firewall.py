@@ -261,7 +261,8 @@ def test_firewall_waits_for_its_guest_and_goes_with_it():
 
 
 def test_rule_that_is_both_present_and_absent_is_refused(site):
-    result = site.module(GuestFirewall, config=[{"vmid": 201, "rules": [SSH, SSH | {"state": "absent"}]}])
+    item = {"vmid": 201, "enable": True, "rules": [SSH, SSH | {"state": "absent"}]}
+    result = site.module(GuestFirewall, config=[item])
     assert "rules[1].state: the same rule is also listed as present" in result["msg"]
     assert site.writes == []
 

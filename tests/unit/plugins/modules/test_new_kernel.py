@@ -106,6 +106,15 @@ def test_nics_are_pinned_before_an_upgrade_with_a_kernel(server):
     assert seen == [{"50-pmx-eno1.link": PIN}]
 
 
+def test_no_kernel_is_installed_without_the_headers_that_dkms_needs(server):
+    status = [
+        f"Package: {name}\nStatus: install ok installed\nVersion: 1\n" for name in ("dkms", "proxmox-headers-6.17")
+    ]
+    write(server.machine, "/var/lib/dpkg/status", "\n".join(status))
+    result = server.upgrade(plan=inst("proxmox-kernel-6.17.4-1-pve-signed", None, "6.17.4-1"))
+    assert "without its headers, so DKMS cannot build modules for it" in result["msg"]
+
+
 def test_nics_are_pinned_for_a_kernel_that_waits_for_its_reboot(server):
     server.nic()
     installed(server.machine, KERNEL, 2000)

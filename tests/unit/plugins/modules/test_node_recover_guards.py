@@ -144,7 +144,7 @@ def test_guest_that_does_not_start_fails_the_recovery(site, monkeypatch):
 def test_node_that_is_taken_back_is_not_removed(site):
     site.kill("pve3")
     before = site.read("corosync.conf")
-    assert "a node that is taken back cannot be removed" in site.recover(state="rejoining", remove=True)["msg"]
+    assert "a node that is taken back cannot be removed" in site.recover(state="rejoining", remove=["pve3"])["msg"]
     assert (site.writes, site.read("corosync.conf")) == ([], before)
 
 

@@ -229,6 +229,7 @@ def with_pools(state: str) -> FakeCeph:
 
 
 def test_osd_whose_disk_is_in_another_node_is_not_purged(api):
+    api.write("ceph.conf", "[global]\n\tfsid = a\n\tmon_host = 192.0.2.1\n")
     fake = with_pools("active+undersized")
     fake.answers["osd metadata"] = [{"id": 3, "hostname": "pve2"}]
     assert "osd.3 would be purged, because the CRUSH map has it on pve3" in run(api, fake, ceph=True)["msg"]
