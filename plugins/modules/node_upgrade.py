@@ -86,7 +86,7 @@ options:
     version_added: 0.6.0
     suboptions:
       release:
-        description: Code name of the Debian release. An upgrade with O(release) has one entry for each of the two releases.
+        description: Code name of the Debian release. An upgrade to the next release has one entry for each of the two.
         type: str
         required: true
       packages:

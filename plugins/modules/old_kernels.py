@@ -39,7 +39,7 @@ options:
     default: []
     suboptions:
       release:
-        description: Code name of the Debian release. An upgrade with O(release) has one entry for each of the two releases.
+        description: Code name of the Debian release. An upgrade to the next release has one entry for each of the two.
         type: str
         required: true
       packages:

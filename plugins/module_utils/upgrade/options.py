@@ -26,7 +26,7 @@ class InstallationOptions:
 @dataclass(frozen=True, kw_only=True)
 class ReleaseVersions:
     release: str
-    """Code name of the Debian release. An upgrade with O(release) has one entry for each of the two releases."""
+    """Code name of the Debian release. An upgrade to the next release has one entry for each of the two."""
     packages: dict[str, Any]
     """The version of each package after the upgrade."""
     previous: dict[str, Any] = option({})
