@@ -54,10 +54,10 @@ def server(name, jobs="pull", cluster=None, play=("pbs1", "pbs2"), own=None, **e
 def test_copies_follow_from_the_sync_jobs(jobs, keeper, address):
     assert list(backup_recovery.check(server("pbs1", jobs))) == []
     (hold,) = backup_recovery.hold(server(keeper, jobs))
-    assert hold.arguments["copies"] == [{"store": "far", "ns": "one", "max_depth": None}]
+    assert hold.arguments["copies"] == [{"store": "far", "ns": "one"}]
     assert hold.arguments["datastores"] == (["store1"] if keeper == "pbs1" else [])
     (copy,) = backup_recovery.copy(server("pbs1", jobs))
-    source = {"store": "store1", "ns": "", "remote_store": "far", "remote_ns": "one", "max_depth": None, "snapshots": 4}
+    source = {"store": "store1", "ns": "", "remote_store": "far", "remote_ns": "one", "snapshots": 4}
     assert copy.arguments["sources"] == [{**source, **address, "fingerprint": "AA", "secret": "secret"}]
     assert [(one["ns"], one["owner"], one["comment"]) for one in copy.arguments["owners"]] == [
         ("rack", "prod@pbs!pbs", "Storage pbs of the cluster prod"),
