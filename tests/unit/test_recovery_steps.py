@@ -57,7 +57,7 @@ def test_copies_follow_from_the_sync_jobs(jobs, keeper, address):
     assert hold.arguments["copies"] == [{"store": "far", "ns": "one"}]
     assert hold.arguments["datastores"] == (["store1"] if keeper == "pbs1" else [])
     (copy,) = backup_recovery.copy(server("pbs1", jobs))
-    source = {"store": "store1", "ns": "", "remote_store": "far", "remote_ns": "one", "snapshots": 4}
+    source = {"store": "store1", "ns": "", "remote_store": "far", "remote_ns": "one", "port": 8007, "snapshots": 4}
     assert copy.arguments["sources"] == [{**source, **address, "fingerprint": "AA", "secret": "secret"}]
     assert [(one["ns"], one["owner"], one["comment"]) for one in copy.arguments["owners"]] == [
         ("rack", "prod@pbs!pbs", "Storage pbs of the cluster prod"),
