@@ -36,6 +36,6 @@ def _read_texts(kind: type) -> dict[str, list[str]]:
         assert isinstance(definition, ast.ClassDef)
         for pair in itertools.pairwise(definition.body):
             match pair:
-                case ast.AnnAssign(target=ast.Name(id=name)), ast.Expr(value=ast.Constant(value=str(text))):
+                case ast.AnnAssign(target=ast.Name(id=name)), ast.Expr(value=ast.Constant(value=str() as text)):
                     texts[name] = [" ".join(paragraph.split()) for paragraph in text.split("\n\n")]
     return texts

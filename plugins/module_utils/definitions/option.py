@@ -73,6 +73,7 @@ def option(
     """
     names = tuple(variable.split()), tuple(origin.split())
     declared = Option(read, read_entry, least, most, *names, added, keywords, default)
+    # pylint: disable=invalid-field-call
     if default is _REQUIRED:
         return field(metadata={"option": declared})
     return field(default_factory=lambda: copy.copy(default), metadata={"option": declared})
